@@ -14,6 +14,7 @@ CALLS = {"product": lambda df: df.a * df.b, "turned": lambda df: df.b.mul(df.a),
          "dropped": lambda df: df.dropna().a * 100_000, "difference": lambda df: df.u - 2, "sum": lambda df: 300 + df.u,
          "negative": lambda df: -df.u, "frame": lambda df: (df[["a", "u"]] * 100_000).sum(axis=1),
          "query": lambda df: df.query("a * b > 0").k, "largest": lambda df: df.b * df.a.max(),
+         "by rows": lambda df: df[["a", "k"]].fillna(0).mul(df.b, axis=0).a,
          "sorted": lambda df: df.sort_values("k").a * 100_000}
 
 
@@ -172,3 +173,76 @@ def test_a_fraction_fills_integers_of_csv_only_if_one_is_missing(tmp_path):
     pd.testing.assert_frame_equal(got.compute(), expected)
     (tmp_path / "b.csv").write_text("id,x\n7,1\n,1\n")
     assert dd.read_csv(tmp_path / "b.csv", dtype={"id": "int64"}).id.fillna(0.5).compute().tolist() == [7, 0.5]
+
+
+def test_the_size_of_an_expression_does_not_change_its_type():
+    def doubled(column):
+        for _ in range(12):
+            column = column + column
+        return column * 1000
+    pd.testing.assert_series_equal(doubled(dd.from_pandas(NUMBERS, npartitions=2).x).compute(), doubled(NUMBERS.x))
+
+
+@pytest.mark.filterwarnings("ignore:pandas gets the Hive key")
+def test_a_hive_key_stays_a_number_in_a_large_plan(tmp_path):
+    for month in ("01", "02"):
+        (tmp_path / f"month={month}").mkdir()
+        pq.write_table(TABLE.select(["k"]), tmp_path / f"month={month}" / "a.parquet")
+    rows = dd.read_parquet(tmp_path)
+    for _ in range(11):
+        rows = dd.concat([rows, rows]).head(6, npartitions=-1, compute=False)
+    assert (rows.month == 2).sum().compute() == 3
+
+
+@pytest.fixture
+def dates(tmp_path):
+    (tmp_path / "a.csv").write_text("t,s,k\n2031-07-09 01:02:03,2031-07-09,1\n,,2\n1999-12-31 23:59:58,1999-12-31,3\n")
+    return dd.read_csv(tmp_path / "a.csv", parse_dates=["t"], blocksize=20), pd.read_csv(tmp_path / "a.csv", parse_dates=["t"])
+
+
+FIELDS = {"year": lambda lib, df: df.t.dt.year * 10**8 + df.t.dt.day, "steps": lambda lib, df: (df.t.dt.year * 10**4 + 1) * 10**4,
+          "literal": lambda lib, df: df.t.dt.month * 10**10, "filled": lambda lib, df: df.t.dt.year.fillna(0) ** 3,
+          "parsed": lambda lib, df: lib.to_datetime(df.s).dt.year ** 3,
+          "cast": lambda lib, df: df.s.astype("datetime64[s]").dt.year ** 3,
+          "duration": lambda lib, df: (df.t - df.t.dt.normalize()).dt.seconds * 10**6,
+          "square": lambda lib, df: np.square(df.t.dt.year * 100), "power": lambda lib, df: np.power(df.t.dt.year, 3),
+          "key": lambda lib, df: df.groupby(df.t.dt.year).size().reset_index().t ** 3,
+          "fill_value": lambda lib, df: df.t.dt.year.mul(10**8, fill_value=1),
+          "shifted": lambda lib, df: df.dropna().t.shift().dt.year ** 3,
+          "eval": lambda lib, df: df.assign(y=df.t.dt.year).eval("y * 100000000 + y * 2")}
+
+
+@pytest.mark.parametrize("name", FIELDS)
+def test_fields_of_dates_that_may_be_missing(dates, name):
+    assert_same_numbers(FIELDS[name](dd, dates[0]), FIELDS[name](pd, dates[1]))
+
+
+def test_fields_of_dates_are_widened_only_where_they_could_overflow(dates):
+    t = dates[0].t.dt
+    assert (t.year * 10**4 + t.month * 100 + t.day.fillna(1) // 7).dtype == "int32"
+    assert (t.year.dropna().persist() ** 3).max().compute() == 2031**3
+    assert (dd.from_pandas(dates[1].dropna()).t.dt.year ** 3).dtype == "int32"
+    with pytest.raises(OverflowError, match="does not fit int64"):
+        (t.year * 10**17).compute()
+
+
+@pytest.mark.parametrize("call", [lambda df: df.eval("a * b"), lambda df: df.eval("abs(`a`) * b - u * u"),
+                                  lambda df: df.eval("c = a * b").c, lambda df: df.eval("a = a * b").a,
+                                  lambda df: df.eval("c = a * b").a ** 2, lambda df: df.query("abs(a) * b > 9").a ** 2])
+def test_expressions_in_strings(call):
+    assert_same_numbers(call(dd.from_arrow(TABLE).fillna(0)), call(TABLE.to_pandas().fillna(0)))
+
+
+def test_eval_keeps_the_types_of_its_operands():
+    assert dd.from_arrow(TABLE).eval("c = a * u").dtypes[["a", "u", "c"]].tolist() == ["int32", "uint8", "int64"]
+
+
+@pytest.mark.parametrize("read, text", [(dd.read_csv, "n,full\nN,N\n,N\nN,N\n"),
+                                        (dd.read_json, '{"n":N,"full":N}\n{"full":N}\n\n{"n":N,"full":N}\n')])
+def test_nulls_in_the_sample_of_a_text_file(tmp_path, read, text):
+    (tmp_path / "a").write_text(text.replace("N", str(2**62)))
+    rows = read(tmp_path / "a")
+    assert (rows.full * 4).compute().tolist() == [0, 0, 0]
+    for made in (rows.n * 4, rows.n.sum()):
+        with pytest.raises(OverflowError, match='astype\\("float64"\\)'):
+            made.compute()

@@ -10,8 +10,6 @@
 #include "frame/plan/variation.h"
 #include "frame/exec/origin.h"
 #include "frame/persisted.h"
-#include "frame/expr/integer_keys.h"
-#include "frame/expr/nulls.h"
 #include "frame/expr/row_numbers.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/versions.h"
@@ -182,9 +180,7 @@ static dk_frame keep_rows(const struct persisting *persisting, const struct wish
         persisted_expect_row_numbers(wanted.source, index_only_counts_rows(wish->frame));
     }
     const struct rowset *rows = rowset_intern(dk->expressions, &wanted);
-    dk_frame kept = rows ? frame_of_results(dk, rows, wish->frame.expression) : frame_nomem(dk);
-    nulls_keep(wish->frame, kept);
-    return integer_keys_keep(wish->frame, kept) == DK_OK ? kept : frame_nomem(dk);
+    return rows ? frame_of_results(dk, rows, wish->frame.expression) : frame_nomem(dk);
 }
 
 static dk_frame keep_pieces(const struct persisting *persisting, const struct wish *wish)

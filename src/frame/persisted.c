@@ -74,7 +74,7 @@ static bool is_complete(const struct source *self, int32_t column)
     size_t count = 0;
     const dk_value *items = dk_value_items(results_of(self)->results, &count);
     for (size_t i = 0; i < count; i++) {
-        if (items[i].kind != DK_KIND_TABLE ||
+        if (items[i].kind != DK_KIND_TABLE || column >= items[i].as.table->ncolumns ||
             view_count_missing(&items[i].as.table->columns[column]->view) > 0)
             return false;
     }

@@ -89,6 +89,8 @@ struct source_type {
     /* Whether it is certain that no value of a column is missing.   NULL: the format cannot tell,
      * and its integers usually have no nulls. */
     bool (*is_complete)(const struct source *self, int32_t column);
+    /* Whether a column was inferred as integers from a sample with nulls.   NULL: none is. */
+    bool (*has_sampled_nulls)(const struct source *self, int32_t column);
     /* Fills in what is known of a column without reading it (column/estimates.h).   NULL: nothing
      * is. */
     void (*estimate)(const struct source *self, int32_t column, struct column_estimate *out);

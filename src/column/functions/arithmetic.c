@@ -6,10 +6,18 @@
 #include "base/error.h"
 #include "column/kernels/elementwise/elementwise.h"
 
-#define ARITHMETIC(called, written, number, says)                                                  \
+static double arithmetic_bound(int32_t op, double x, double y)
+{
+    if (op == OP_MUL || op == OP_POW)
+        return op == OP_MUL ? x * y : pow(fmax(x, 1), y);
+    return op == OP_FLOORDIV ? x : op == OP_MOD ? y : x + y;
+}
+
+#define ARITHMETIC(called, written, number, null_rule, says)                                       \
     {                                                                                              \
         .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
-        .least = 2, .most = 2, .rule = binary_rule, .kernel = binary_kernel                        \
+        .least = 2, .most = 2, .nulls = null_rule, .bound = arithmetic_bound, .rule = binary_rule, \
+        .kernel = binary_kernel                                                                    \
     }
 
 static double approximate(const struct column_function *function, double x, double y)
@@ -59,17 +67,19 @@ static dk_status checked_rule(struct function_use *use, dk_error *err)
 #define CHECKED(called, written, number, says)                                                     \
     {                                                                                              \
         .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
-        .least = 2, .most = 2, .rule = checked_rule, .kernel = checked_kernel                      \
+        .least = 2, .most = 2, .bound = arithmetic_bound, .rule = checked_rule,                    \
+        .kernel = checked_kernel                                                                   \
     }
 
 const struct column_function arithmetic_functions[] = {
-    ARITHMETIC("add", "+", OP_ADD, "The sum, or the concatenation of strings."),
-    ARITHMETIC("sub", "-", OP_SUB, "The difference."),
-    ARITHMETIC("mul", "*", OP_MUL, "The product."),
-    ARITHMETIC("div", "/", OP_DIV, "The quotient, as a float."),
-    ARITHMETIC("floordiv", "//", OP_FLOORDIV, "The quotient, rounded down."),
-    ARITHMETIC("mod", "%", OP_MOD, "The remainder of floordiv; it has the sign of the divisor."),
-    ARITHMETIC("pow", "**", OP_POW, "The power."),
+    ARITHMETIC("add", "+", OP_ADD, NULLS_OF_OPERANDS, "The sum, or the concatenation of strings."),
+    ARITHMETIC("sub", "-", OP_SUB, NULLS_OF_OPERANDS, "The difference."),
+    ARITHMETIC("mul", "*", OP_MUL, NULLS_OF_OPERANDS, "The product."),
+    ARITHMETIC("div", "/", OP_DIV, NULLS_MAY_ARISE, "The quotient, as a float."),
+    ARITHMETIC("floordiv", "//", OP_FLOORDIV, NULLS_MAY_ARISE, "The quotient, rounded down."),
+    ARITHMETIC("mod", "%", OP_MOD, NULLS_MAY_ARISE,
+               "The remainder of floordiv; it has the sign of the divisor."),
+    ARITHMETIC("pow", "**", OP_POW, NULLS_MAY_ARISE, "The power."),
     CHECKED("checked_add", "+", OP_ADD, "The sum of 64 bits; an overflow is an error."),
     CHECKED("checked_sub", "-", OP_SUB, "The difference of 64 bits; an overflow is an error."),
     CHECKED("checked_mul", "*", OP_MUL, "The product of 64 bits; an overflow is an error."),
@@ -77,6 +87,7 @@ const struct column_function arithmetic_functions[] = {
     {.name = "neg",
      .symbol = "-",
      .op = OP_NEG,
+     .nulls = NULLS_OF_OPERANDS,
      .help = "The negative.",
      .least = 1,
      .most = 1,

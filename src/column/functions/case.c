@@ -194,6 +194,7 @@ const struct column_function case_functions[] = {
      .rule = case_rule,
      .kernel = case_kernel},
     {.name = "call_where",
+     .nulls = NULLS_OF_FIRST,
      .help = "The value, or in the rows of `mask` the series that the task function gives for a "
              "table of these rows of the columns, and the string `argument`.",
      .parameters = "mask function argument column ...",

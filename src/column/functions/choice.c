@@ -225,13 +225,15 @@ static dk_status clip_kernel(const struct column_function *function,
 #define WHERE(called, choice, says)                                                                \
     {                                                                                              \
         .name = called, .op = choice, .help = says, .parameters = "cond other", .least = 2,        \
-        .most = 3, .takes_containers = true, .rule = where_rule, .kernel = where_kernel            \
+        .most = 3, .takes_containers = true, .nulls = NULLS_WITHOUT_OTHER, .rule = where_rule,     \
+        .kernel = where_kernel                                                                     \
     }
 
 const struct column_function choice_functions[] = {
     WHERE("where", CHOOSE_WHERE, "The value where `cond` is true, else `other` or missing."),
     WHERE("mask", CHOOSE_MASK, "The value where `cond` is false, else `other` or missing."),
     {.name = "fillna",
+     .nulls = NULLS_OF_CHOICE,
      .op = CHOOSE_VALID,
      .help = "The value, or `value` where it is missing.",
      .parameters = "value",
@@ -241,6 +243,7 @@ const struct column_function choice_functions[] = {
      .rule = fill_rule,
      .kernel = fill_kernel},
     {.name = "clip",
+     .nulls = NULLS_OF_CHOICE,
      .help = "The value, limited to the bounds.",
      .parameters = "lower upper",
      .least = 2,

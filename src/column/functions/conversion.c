@@ -326,6 +326,7 @@ static dk_status key_number_kernel(const struct column_function *function,
 
 const struct column_function conversion_functions[] = {
     {.name = "astype",
+     .nulls = NULLS_OF_CAST,
      .parameters = "dtype",
      .help = "The values as another type, such as \"int64\".",
      .least = 2,

@@ -52,6 +52,18 @@ struct prepared_kernel {
     void (*release)(void *state);
 };
 
+/* Where the nulls of a function's result come from. */
+enum null_rule {
+    NULLS_MAY_ARISE,     /* from any input, and from the function itself */
+    NULLS_OF_OPERANDS,   /* an integer result has only those of the inputs */
+    NULLS_OF_CHOICE,     /* each value is that of an input */
+    NULLS_WITHOUT_OTHER, /* the same, and null stands in for a last input that is left out */
+    NULLS_OF_FIRST,      /* as NULLS_MAY_ARISE, but the other inputs do not count */
+    NULLS_OF_LAST,
+    NULLS_OF_CAST,
+    NULLS_UNCHANGED /* exactly those of the first input */
+};
+
 struct column_function {
     const char *name;
     const char *symbol; /* of an operator, as it is written; NULL: the first input has a method */
@@ -68,6 +80,10 @@ struct column_function {
     bool gives_positions;  /* a pass numbers its rows in place of the kernel */
     bool takes_containers; /* inputs may be lists and structs */
     int32_t op; /* what the rule and the kernel are told, where several rows share them */
+    enum null_rule nulls;
+    /* The greatest absolute value of an integer result, given those of the first and last input.
+     * NULL: that of the inputs if `nulls` says that the values are theirs, else unknown. */
+    double (*bound)(int32_t op, double first, double last);
     function_rule rule;
     function_kernel kernel;
     const struct prepared_kernel *prepared; /* NULL: `kernel` has nothing to prepare */

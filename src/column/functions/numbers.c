@@ -133,6 +133,7 @@ static dk_status extreme_kernel(const struct column_function *function,
 
 const struct column_function number_functions[] = {
     {.name = "abs",
+     .nulls = NULLS_OF_OPERANDS,
      .op = OP_ABS,
      .help = "The value without its sign.",
      .least = 1,

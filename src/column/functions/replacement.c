@@ -195,6 +195,7 @@ const struct column_function replacement_functions[] = {
      .kernel = function_run_unprepared,
      .prepared = &replace_kernel},
     {.name = "lookup",
+     .nulls = NULLS_OF_LAST,
      .parameters = "*keys *values",
      .help = "The value that goes with the equal key, or a missing one.",
      .least = 3,

@@ -279,6 +279,18 @@ static dk_status convert_kernel(const struct column_function *function,
     return DK_OK;
 }
 
+static double field_bound(int32_t field, double first, double last)
+{
+    (void)first, (void)last;
+    return field == DT_MICROSECOND ? 999999 : field == DT_YEAR ? 9999 : 999;
+}
+
+static double duration_bound(int32_t part, double first, double last)
+{
+    (void)last;
+    return part == DURATION_DAYS ? first : part == DURATION_SECONDS ? 86399 : 999999;
+}
+
 #define ROUND(called, mode, says)                                                                  \
     {                                                                                              \
         .name = "dt." called, .op = mode, .help = says, .parameters = "freq", .least = 2,          \
@@ -291,12 +303,13 @@ static dk_status convert_kernel(const struct column_function *function,
      .is_attribute = true,                                                                         \
      .least = 1,                                                                                   \
      .most = 1,                                                                                    \
+     .bound = field_bound,                                                                         \
      .rule = field_rule,                                                                           \
      .kernel = field_kernel},
-#define PART(called, family, field, says)                                                          \
+#define PART(called, family, field, limit, says)                                                   \
     {                                                                                              \
         .name = "dt." called, .op = field, .help = says, .is_attribute = true, .least = 1,         \
-        .most = 1, .rule = family##_rule, .kernel = family##_kernel                                \
+        .most = 1, .bound = limit, .rule = family##_rule, .kernel = family##_kernel                \
     }
 
 const struct column_function time_functions[] = {
@@ -323,13 +336,14 @@ const struct column_function time_functions[] = {
      .most = 2,
      .rule = convert_rule,
      .kernel = convert_kernel},
-    PART("iso_year", iso, ISO_YEAR, "The year to which ISO 8601 counts the week."),
-    PART("iso_week", iso, ISO_WEEK, "The week of ISO 8601, from 1."),
-    PART("iso_day", iso, ISO_DAY, "The day of the week, from 1 for Monday."),
-    PART("days", duration, DURATION_DAYS, "The days of a duration, rounded down."),
-    PART("seconds", duration, DURATION_SECONDS, "The seconds beyond those days."),
-    PART("microseconds", duration, DURATION_MICROSECONDS, "The microseconds beyond those seconds."),
-    PART("nanoseconds", duration, DURATION_NANOSECONDS,
+    PART("iso_year", iso, ISO_YEAR, NULL, "The year to which ISO 8601 counts the week."),
+    PART("iso_week", iso, ISO_WEEK, NULL, "The week of ISO 8601, from 1."),
+    PART("iso_day", iso, ISO_DAY, NULL, "The day of the week, from 1 for Monday."),
+    PART("days", duration, DURATION_DAYS, duration_bound, "The days of a duration, rounded down."),
+    PART("seconds", duration, DURATION_SECONDS, duration_bound, "The seconds beyond those days."),
+    PART("microseconds", duration, DURATION_MICROSECONDS, duration_bound,
+         "The microseconds beyond those seconds."),
+    PART("nanoseconds", duration, DURATION_NANOSECONDS, duration_bound,
          "The nanoseconds beyond those microseconds."),
     DT_FIELD_LIST(FIELD)
     /* Other names of the same. */

@@ -10,7 +10,6 @@
 #include "frame/expr/logical.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
-#include "frame/expr/nulls.h"
 #include "frame/expr/unset.h"
 
 /* ---- filter ---- */
@@ -352,7 +351,7 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
         wanted.type = type_with_arrow(wanted.type);
     /* pandas holds these as floats, whose sum does not wrap around. */
     if (spec.agg == AGG_SUM && (wanted.a->type == DK_INT64 || wanted.a->type == DK_UINT64) &&
-        column_nulls(wanted.a) >= DK_NULLS_LIKELY)
+        wanted.a->nulls >= NULLS_LIKELY)
         wanted.number = AGG_CHECKED_SUM;
     if (spec.agg == AGG_QUANTILE && column_copy(x.dk->memory, &part, &wanted.literal, err) != DK_OK)
         return NULL;

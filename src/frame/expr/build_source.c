@@ -15,7 +15,9 @@
 #include "frame/expr/build.h"
 #include "frame/expr/build_source.h"
 #include "frame/expr/date32.h"
+#include "frame/expr/integer_keys.h"
 #include "frame/expr/nested.h"
+#include "frame/expr/nulls.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/expr/unset.h"
 #include "io/csv.h"
@@ -32,9 +34,10 @@ static bool is_read_as_date32(const struct rowset *rows, int32_t column, dk_type
            !type_is_date32(type) && source->type->column(source, column, NULL) == DK_INT32;
 }
 
-/* One COL_SOURCE a column, over `rows`. */
-static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, int32_t ncolumns,
-                                 const char *const *names, const dk_type *types)
+/* One COL_SOURCE a column, over `rows`. `like` is NULL, or that of frame_of_results(). */
+static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, bool is_frame,
+                                 int32_t ncolumns, const char *const *names, const dk_type *types,
+                                 const struct dk_expression *like)
 {
     size_t nbytes = (size_t)ncolumns * sizeof(struct col *);
     const struct col **columns = memory_calloc(dk->memory, nbytes);
@@ -46,6 +49,12 @@ static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, int3
         struct col wanted = {.kind = COL_SOURCE, .rows = rows, .number = i};
         wanted.text = names[i];
         wanted.type = is_read_as_date32(rows, i, types[i]) ? DATE32_TYPE : types[i];
+        if (rows->kind == ROWS_SOURCE) {
+            const struct col *persisted = like ? like->columns[i] : NULL;
+            nulls_of_source(&wanted, persisted);
+            if (integer_key_of_source(dk->memory, &wanted, persisted) != DK_OK)
+                break;
+        }
         columns[i] = col_intern(dk->expressions, &wanted);
         if (wanted.type != types[i])
             columns[i] = date32_widen(dk, columns[i], types[i]);
@@ -55,7 +64,9 @@ static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, int3
     if (i == ncolumns)
         frame = frame_new(dk, SHAPE_FRAME, rows, ncolumns, names, columns);
     memory_free(dk->memory, columns, nbytes);
-    return frame;
+    if (is_frame || frame.expression->error)
+        return frame;
+    return frame_series(dk, rows, names[0], frame.expression->columns[0]);
 }
 
 /* The names and types of a source, in arrays of the ledger. */
@@ -130,7 +141,7 @@ dk_frame frame_of_source(dk_context *dk, struct source *source)
                                           &schema.types[i], &err);
         }
         frame = status == DK_OK
-                    ? frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types)
+                    ? frame_of_schema(dk, rows, true, schema.ncolumns, schema.names, schema.types)
                     : frame_error(dk, &err);
         if (labels >= 0 && !frame.expression->error)
             frame = pick_other_columns(frame, schema.names[labels]);
@@ -312,10 +323,7 @@ dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_options *o
 dk_frame frame_of_schema(dk_context *dk, const struct rowset *rows, bool is_frame, int32_t ncolumns,
                          const char *const *names, const dk_type *types)
 {
-    dk_frame frame = frame_of_sources(dk, rows, ncolumns, names, types);
-    if (is_frame || frame.expression->error)
-        return frame;
-    return frame_series(dk, rows, names[0], frame.expression->columns[0]);
+    return frame_of_sources(dk, rows, is_frame, ncolumns, names, types, NULL);
 }
 
 dk_frame frame_of_results(dk_context *dk, const struct rowset *rows,
@@ -328,8 +336,8 @@ dk_frame frame_of_results(dk_context *dk, const struct rowset *rows,
             schema.names[i] = like->names[i];
             schema.types[i] = like->columns[i]->type;
         }
-        frame = frame_of_schema(dk, rows, like->shape == SHAPE_FRAME, schema.ncolumns, schema.names,
-                                schema.types);
+        frame = frame_of_sources(dk, rows, like->shape == SHAPE_FRAME, schema.ncolumns,
+                                 schema.names, schema.types, like);
     }
     schema_deinit(&schema);
     return frame;
@@ -349,7 +357,7 @@ dk_frame frame_of_table(dk_context *dk, const struct rowset *rows, const dk_tabl
                 take_nested_type(dk, column_nested_name(table->columns[i]), &schema.types[i], &err);
         }
         frame = status == DK_OK
-                    ? frame_of_sources(dk, rows, schema.ncolumns, schema.names, schema.types)
+                    ? frame_of_schema(dk, rows, true, schema.ncolumns, schema.names, schema.types)
                     : frame_error(dk, &err);
     }
     schema_deinit(&schema);

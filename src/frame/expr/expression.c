@@ -6,6 +6,9 @@
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
 #include "frame/expr/effects.h"
+#include "frame/expr/integer_keys.h"
+#include "frame/expr/nulls.h"
+#include "frame/expr/origins.h"
 #include "frame/ops/join/join.h"
 
 static int32_t larger(int32_t a, int32_t b)
@@ -203,6 +206,8 @@ const struct rowset *rowset_intern(struct expressions *expressions, const struct
     rows.depth = rowset_depth(wanted);
     rows.height = rowset_height(wanted);
     rows.nrows = guess_rows(wanted);
+    rows.index_origin = origin_of_rows(wanted);
+    nulls_derive_arguments(&rows);
     bool is_new = false;
     const struct node *node = nodes_intern(&expressions->nodes, &rows.node, &is_new);
     if (!is_new)
@@ -297,6 +302,10 @@ static struct node *copy_col(struct memory *memory, const struct node *wanted)
     char *at = (char *)(col + 1);
     col->inputs = node_put(&at, like->inputs, inputs_nbytes);
     col->text = node_put_text(&at, like->text);
+    if (col->kind != COL_SOURCE || (col->rows && col->rows->kind != ROWS_SOURCE)) {
+        nulls_derive(col);
+        col->integer_key = integer_key_derive(col);
+    }
     return &col->node;
 }
 

@@ -63,6 +63,22 @@ static inline bool aggregation_sorts_all(const struct aggregation *aggregation)
     return !aggregation->is_unordered && !aggregation->limit;
 }
 
+/* dk_nulls, with DK_NULLS_UNKNOWN divided in two. A greater one outweighs a lesser one. */
+enum nulls {
+    NULLS_NONE = -1,
+    NULLS_UNKNOWN,  /* if these are integers, pandas has integers too */
+    NULLS_POSSIBLE, /* times that may have a NaT, and their fields: floats in pandas if so */
+    NULLS_LIKELY,
+    NULLS_ALL
+};
+
+/* Whether a column has the values of a Hive key such as month=01 (integer_keys.h). */
+enum integer_key {
+    INTEGER_KEY_NONE,
+    INTEGER_KEY_DERIVED, /* through a step that may have ordered the categories */
+    INTEGER_KEY_AS_READ
+};
+
 struct rowset {
     struct node node;
     enum rowset_kind kind;
@@ -88,6 +104,9 @@ struct rowset {
     struct aggregation aggregation;
     int32_t values_depth; /* unless it sorts all: that of the deepest value that is aggregated */
     const struct col *ranked; /* the aggregate of its limit, over the same groups without one */
+    /* The column that was made the index. NULL: the rows are numbered, or have that of a source. */
+    const struct col *index_origin;
+    enum nulls argument_nulls[DK_TYPE_COUNT]; /* of the integers that `call` gets, by type */
 };
 
 enum col_kind {
@@ -119,8 +138,10 @@ struct col {
     const struct col *a;
     struct column *literal; /* of one row; a list has more */
     const char *text;       /* as the user wrote it: column name, frequency, literal */
-    bool had_nulls;         /* before it was persisted (nulls.h) */
-    bool was_integer_key;   /* before it was persisted (integer_keys.h) */
+    /* col_intern() derives these from the inputs. The column of a ROWS_SOURCE brings its own. */
+    enum nulls nulls;
+    enum integer_key integer_key;
+    double bound; /* of the absolute values of integers; infinite: not known */
 };
 
 enum shape { SHAPE_FRAME, SHAPE_SERIES, SHAPE_SCALAR, SHAPE_GROUPBY, SHAPE_LITERAL, SHAPE_DELAYED };
@@ -234,7 +255,7 @@ void call_release(const struct call *call);
 /* A frame, series or scalar of all columns of `rows`, with these names and types. */
 dk_frame frame_of_schema(dk_context *dk, const struct rowset *rows, bool is_frame, int32_t ncolumns,
                          const char *const *names, const dk_type *types);
-/* The same as those of `like`. */
+/* The same as those of `like`. If `rows` are a source, they are the persisted rows of `like`. */
 dk_frame frame_of_results(dk_context *dk, const struct rowset *rows,
                           const struct dk_expression *like);
 /* A frame or series of all columns of `rows`, named and typed as in `table`. */

@@ -4,7 +4,6 @@
 #include "column/levels.h"
 #include "frame/expr/effects.h"
 #include "frame/expr/expression.h"
-#include "frame/expr/nulls.h"
 #include "frame/expr/unset.h"
 #include "graph/annotations.h"
 #include "graph/value.h"
@@ -355,7 +354,10 @@ dk_type dk_frame_column_dtype(dk_frame frame, int32_t i)
 
 dk_nulls dk_frame_column_nulls(dk_frame frame, int32_t i)
 {
-    return has_column(frame, i) ? column_nulls(frame.expression->columns[i]) : DK_NULLS_UNKNOWN;
+    enum nulls nulls = has_column(frame, i) ? frame.expression->columns[i]->nulls : NULLS_UNKNOWN;
+    if (nulls >= NULLS_LIKELY)
+        return nulls == NULLS_ALL ? DK_NULLS_ALL : DK_NULLS_LIKELY;
+    return nulls == NULLS_NONE ? DK_NULLS_NONE : DK_NULLS_UNKNOWN;
 }
 
 dk_type dk_frame_column_type(dk_frame frame, int32_t i)

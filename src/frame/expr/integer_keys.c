@@ -9,15 +9,6 @@
 #include "frame/ops/operator.h"
 
 #define DIGITS_MAX 18 /* that always fit into an int64 */
-/* Expressions are DAGs, and are walked here as trees. */
-#define VISITS_MAX 1024
-
-struct search {
-    struct memory *memory;
-    bool stops_at_maps; /* and at persisted rows: a function may have ordered the categories */
-    int nvisits;
-    dk_status status;
-};
 
 static bool is_integer(struct word string)
 {
@@ -29,23 +20,26 @@ static bool is_integer(struct word string)
     return string.nbytes > sign && string.nbytes - sign <= DIGITS_MAX;
 }
 
-static bool is_key_of_source(struct search *search, const struct source *source, int32_t number)
+dk_status integer_key_of_source(struct memory *memory, struct col *column,
+                                const struct col *persisted)
 {
+    const struct source *source = column->rows->source;
     struct vec values;
-    if (!source->type->is_constant || !source->type->is_constant(source, number))
-        return false;
-    vec_init(&values, search->memory, DK_CATEGORY);
-    dk_status status = source->type->constants(source, number, &values);
-    search->status = status == DK_OK ? search->status : status;
+    if (persisted && persisted->integer_key)
+        column->integer_key = INTEGER_KEY_DERIVED;
+    if (type_plain(column->type) != DK_CATEGORY || !source->type->is_constant ||
+        !source->type->is_constant(source, column->number))
+        return DK_OK;
+    vec_init(&values, memory, DK_CATEGORY);
+    dk_status status = source->type->constants(source, column->number, &values);
     const struct column *strings = status == DK_OK ? values.dictionary : NULL;
     bool is = strings && strings->view.nrows && !strings->is_ordered;
     for (int64_t i = 0; is && i < strings->view.nrows; i++)
         is = is_integer(word_at(&strings->view, i));
     vec_deinit(&values);
-    return is;
+    column->integer_key = is ? INTEGER_KEY_AS_READ : INTEGER_KEY_NONE;
+    return status;
 }
-
-static bool comes_from_key(struct search *search, const struct col *column);
 
 /* The column of an input that a column of the result is made of: the one that an operator names,
  * or for a function that of the same name. NULL: none. */
@@ -61,17 +55,35 @@ static const struct col *input_of(const struct col *column, const struct dk_expr
     return NULL;
 }
 
-static bool is_key_of_inputs(struct search *search, const struct col *column,
-                             const struct dk_expression *const *inputs, int32_t ninputs)
+static enum integer_key key_of_inputs(const struct col *column,
+                                      const struct dk_expression *const *inputs, int32_t ninputs)
 {
-    bool is_found = false;
+    const struct col *least = NULL;
     for (int32_t i = 0; i < ninputs; i++) {
         const struct col *input = input_of(column, inputs[i], i);
-        if (input && !comes_from_key(search, input))
-            return false;
-        is_found |= input != NULL;
+        if (input && (!least || input->integer_key < least->integer_key))
+            least = input;
     }
-    return is_found;
+    return least ? least->integer_key : INTEGER_KEY_NONE;
+}
+
+enum integer_key integer_key_derive(const struct col *column)
+{
+    const struct rowset *rows = column->rows;
+    if (type_plain(column->type) != DK_CATEGORY)
+        return INTEGER_KEY_NONE;
+    if (column->kind == COL_TAKE || column->kind == COL_CARRIED || column->kind == COL_ALIGNED)
+        return column->a->integer_key;
+    if (column->kind != COL_SOURCE) {
+        const struct col *origin =
+            column->kind == COL_AGGREGATE ? column->a : origin_of_index(column);
+        return origin != column && origin->integer_key ? INTEGER_KEY_DERIVED : INTEGER_KEY_NONE;
+    }
+    if (rows->kind == ROWS_REGROUPED)
+        return key_of_inputs(column, rows->regroup->inputs, rows->regroup->ninputs);
+    bool maps_frame = rows->call && rows->call->nlazy && rows->call->lazy[0]->shape == SHAPE_FRAME;
+    return maps_frame && key_of_inputs(column, rows->call->lazy, 1) ? INTEGER_KEY_DERIVED
+                                                                    : INTEGER_KEY_NONE;
 }
 
 static bool is_named(const struct column_function *function, const char *a, const char *b)
@@ -79,42 +91,11 @@ static bool is_named(const struct column_function *function, const char *a, cons
     return strcmp(function->name, a) == 0 || strcmp(function->name, b) == 0;
 }
 
-static bool comes_from_key(struct search *search, const struct col *column)
-{
-    while (column->kind == COL_TAKE || column->kind == COL_CARRIED || column->kind == COL_ALIGNED)
-        column = column->a;
-    if (type_plain(column->type) != DK_CATEGORY || ++search->nvisits > VISITS_MAX)
-        return false;
-    if (column->kind != COL_SOURCE) {
-        const struct col *origin =
-            column->kind == COL_AGGREGATE ? column->a : origin_of_index(column);
-        return origin && origin != column && !search->stops_at_maps &&
-               comes_from_key(search, origin);
-    }
-    const struct rowset *rows = column->rows;
-    if (rows->kind == ROWS_REGROUPED)
-        return is_key_of_inputs(search, column, rows->regroup->inputs, rows->regroup->ninputs);
-    if (rows->kind == ROWS_MAP)
-        return !search->stops_at_maps && rows->call && rows->call->nlazy &&
-               rows->call->lazy[0]->shape == SHAPE_FRAME &&
-               is_key_of_inputs(search, column, rows->call->lazy, 1);
-    return rows->kind == ROWS_SOURCE && ((column->was_integer_key && !search->stops_at_maps) ||
-                                         is_key_of_source(search, rows->source, column->number));
-}
-
-static dk_status call_one(dk_context *dk, const char *function, const struct col **column,
-                          dk_error *err)
-{
-    const struct col *input = *column;
-    return column_call(dk, function_find(function), &input, 1, column, err);
-}
-
 dk_status integer_key_as_number(dk_context *dk, const struct col **column, dk_error *err)
 {
-    struct search search = {.memory = dk->memory};
-    if (comes_from_key(&search, *column))
-        return call_one(dk, "key_number", column, err);
-    return search.status == DK_OK ? DK_OK : error_nomem(err);
+    const struct col *key = *column;
+    return key->integer_key ? column_call(dk, function_find("key_number"), &key, 1, column, err)
+                            : DK_OK;
 }
 
 dk_status integer_keys_convert(dk_context *dk, const struct column_function *function,
@@ -132,19 +113,7 @@ dk_status integer_keys_convert(dk_context *dk, const struct column_function *fun
         bool needs_floats = inputs[side] != key && is_list && type_is_float(other);
         return needs_floats ? column_cast(dk, DK_FLOAT64, &inputs[side], err) : DK_OK;
     }
-    struct search search = {.memory = dk->memory, .stops_at_maps = true};
-    if (is_order && other == DK_TEXT && comes_from_key(&search, key))
+    if (is_order && other == DK_TEXT && key->integer_key == INTEGER_KEY_AS_READ)
         return column_cast(dk, DK_TEXT, &inputs[side], err);
-    return search.status == DK_OK ? DK_OK : error_nomem(err);
-}
-
-dk_status integer_keys_keep(dk_frame frame, dk_frame kept)
-{
-    for (int32_t i = 0; !kept.expression->error && i < kept.expression->ncolumns; i++) {
-        struct search search = {.memory = frame.dk->memory};
-        struct col *column = (struct col *)(uintptr_t)kept.expression->columns[i];
-        column->was_integer_key = comes_from_key(&search, frame.expression->columns[i]);
-        DK_TRY(search.status);
-    }
     return DK_OK;
 }

@@ -17,8 +17,11 @@ dk_status integer_key_as_number(dk_context *dk, const struct col **column,
 dk_status integer_keys_convert(dk_context *dk, const struct column_function *function,
                                const struct col *inputs[2], dk_error *err) DK_NODISCARD;
 
-/* Notes these keys in `kept`, the persisted columns of `frame`, which nobody else has yet.
- * Errors: DK_ENOMEM. */
-dk_status integer_keys_keep(dk_frame frame, dk_frame kept) DK_NODISCARD;
+/* Sets `integer_key` of a source's column. `persisted` is the expression whose results it holds, or
+ * NULL.   Errors: DK_ENOMEM. */
+dk_status integer_key_of_source(struct memory *memory, struct col *column,
+                                const struct col *persisted) DK_NODISCARD;
+/* The `integer_key` of any other new column. */
+enum integer_key integer_key_derive(const struct col *column);
 
 #endif

@@ -1,199 +1,191 @@
 #include "frame/expr/nulls.h"
 
-#include <string.h>
+#include <math.h>
 
-#include "column/functions/translated.h"
+#include "column/logical/types.h"
 #include "column/nullable.h"
-#include "frame/expr/date32.h"
 #include "frame/expr/origins.h"
-#include "frame/ops/cast.h"
-#include "frame/ops/join/merge_asof.h"
 #include "frame/ops/operator.h"
 
-/* Shared subexpressions are visited once for each use, so the walk needs a limit. It also bounds
- * the depth of the recursion. */
-#define VISITS_MAX 1000
-
-struct walk {
-    dk_nulls found;
-    int32_t nvisits;
-};
-
-static void visit(struct walk *walk, const struct col *column);
-
-static void note(struct walk *walk, dk_nulls nulls)
+static void raise_to(enum nulls *nulls, enum nulls least)
 {
-    walk->found = nulls > walk->found ? nulls : walk->found;
+    *nulls = least > *nulls ? least : *nulls;
 }
 
-static bool is_one_of(const char *name, const char *const *names)
+/* `column` has values of `input`, and its nulls up to `most`. */
+static void inherit(struct col *column, const struct col *input, enum nulls most)
 {
-    for (; *names; names++)
-        if (strcmp(name, *names) == 0)
-            return true;
-    return false;
+    raise_to(&column->nulls, input->nulls < most ? input->nulls : most);
+    column->bound = fmax(column->bound, input->bound);
 }
 
-/* A cast to a wider integer is often the library's own, so it keeps what is known. */
-static bool is_widening(const struct col *cast)
+static bool holds_times(dk_type type)
 {
-    dk_type from = type_plain(cast->inputs[0]->type), to = type_plain(cast->type);
-    return type_is_integer(from) && type_is_integer(to) && type_nbytes(to) >= type_nbytes(from);
+    return type_is_temporal(type_plain(type)) || type_is_date32(type) || type_is_wide(type);
 }
 
-static void visit_call(struct walk *walk, const struct col *call)
+/* `column` has values of which nothing is known. */
+static void add_unknown_values(struct col *column)
 {
-    static const char *const total[] = {"add", "sub", "mul", "neg", "abs", "astype", NULL};
-    static const char *const choices[] = {"where", "mask", NULL};
-    const char *name = call->function->name;
-    if (type_plain(call->type) == DK_BOOL || (strcmp(name, "astype") == 0 && !is_widening(call))) {
-        note(walk, DK_NULLS_UNKNOWN);
-        return;
+    raise_to(&column->nulls, holds_times(column->type) ? NULLS_POSSIBLE : NULLS_UNKNOWN);
+    column->bound = INFINITY;
+}
+
+/* A cast to a wider integer is often the library's own, so it keeps what is known. After any other
+ * cast to integers, pandas has integers. As a bool, NaN is true. */
+static void derive_cast(struct col *cast)
+{
+    const struct col *input = cast->inputs[0];
+    dk_type from = type_plain(input->type), to = type_plain(cast->type);
+    if ((input->nulls == NULLS_ALL && cast->type != DK_BOOL) ||
+        (type_is_integer(from) && type_is_integer(to) && type_nbytes(to) >= type_nbytes(from))) {
+        inherit(cast, input, NULLS_ALL);
+    } else if (holds_times(input->type) && holds_times(cast->type)) {
+        cast->nulls = NULLS_UNKNOWN;
+        inherit(cast, input, NULLS_POSSIBLE);
+    } else {
+        add_unknown_values(cast);
     }
-    if (!type_is_integer(type_plain(call->type)) || !is_one_of(name, total))
-        note(walk, DK_NULLS_UNKNOWN);
-    if (call->ninputs == 2 && is_one_of(name, choices))
-        note(walk, DK_NULLS_LIKELY);
-    /* The results of a lookup are its values, whatever the keys lack. */
-    int32_t end = function_is_call_where(call->function) ? WHERE_VALUES + 1 : call->ninputs;
-    for (int32_t i = strcmp(name, "lookup") == 0 ? 2 : 0; i < end; i++)
-        visit(walk, call->inputs[i]);
 }
 
-static void visit_aggregate(struct walk *walk, const struct col *column)
+static void derive_call(struct col *call)
+{
+    const struct column_function *function = call->function;
+    const struct col *first = call->inputs[0], *last = call->inputs[call->ninputs - 1];
+    enum null_rule rule = function->nulls;
+    if (rule != NULLS_OF_OPERANDS || !type_is_integer(type_plain(call->type)))
+        call->nulls = rule == NULLS_UNCHANGED ? NULLS_NONE : NULLS_UNKNOWN;
+    if (type_plain(call->type) == DK_BOOL)
+        return;
+    int32_t end = rule == NULLS_OF_FIRST ? 1 : call->ninputs;
+    for (int32_t i = rule == NULLS_OF_LAST ? end - 1 : 0; i < end; i++)
+        inherit(call, call->inputs[i], NULLS_LIKELY);
+    if (rule == NULLS_WITHOUT_OTHER && call->ninputs < function->most)
+        call->nulls = NULLS_LIKELY;
+    bool makes_values = rule == NULLS_MAY_ARISE || rule == NULLS_OF_FIRST || rule == NULLS_OF_LAST;
+    if (makes_values && !holds_times(first->type)) /* a function of times adds no NaT */
+        add_unknown_values(call);
+    if (function->bound)
+        call->bound = function->bound(function->op, first->bound, last->bound);
+}
+
+static void derive_aggregate(struct col *column)
 {
     enum agg agg = (enum agg)column->number;
+    if (agg != AGG_MIN && agg != AGG_MAX && agg != AGG_FIRST && agg != AGG_LAST)
+        column->bound = INFINITY;
     if (agg == AGG_COUNT || agg == AGG_SIZE || agg == AGG_NUNIQUE)
         return;
     if ((agg != AGG_SUM && agg != AGG_CHECKED_SUM) || !type_is_integer(type_plain(column->type)))
-        note(walk, DK_NULLS_UNKNOWN);
-    visit(walk, column->a);
+        column->nulls = NULLS_UNKNOWN;
+    inherit(column, column->a, NULLS_LIKELY);
 }
 
 /* Whether the result can have rows that have no row of this input. */
 static bool is_optional(const struct regroup *regroup, int32_t input)
 {
-    if (regroup->operator== & nearest_operator)
-        return input == 1;
     if (regroup->operator->kind != OPERATOR_JOIN)
-        return false;
+        return regroup->operator->is_left_join && input == 1;
     enum join_how how = regroup->join.how;
     return how == HOW_OUTER || (input == 0 ? how == HOW_RIGHT || how == HOW_RIGHT_ANTI
                                            : how == HOW_LEFT || how == HOW_LEFT_ANTI);
 }
 
-static void visit_operator(struct walk *walk, const struct regroup *regroup, int32_t column)
+static void derive_output(struct col *column, const struct regroup *regroup)
 {
-    static const char *const adds_cells[] = {"pivot", "resample", NULL};
     enum operator_kind kind = regroup->operator->kind;
     int32_t nplaced = 0;
     bool has_optional = false;
     if (kind != OPERATOR_JOIN && kind != OPERATOR_SORT && kind != OPERATOR_CONCAT &&
         kind != OPERATOR_LIMIT)
-        note(walk, DK_NULLS_UNKNOWN);
+        column->nulls = NULLS_UNKNOWN;
     for (int32_t i = 0; i < regroup->ninputs; i++) {
-        const struct col *origin = origin_in_input(regroup, column, i);
+        const struct col *origin = origin_in_input(regroup, column->number, i);
         if (!origin)
             continue;
         nplaced++;
         has_optional |= is_optional(regroup, i);
-        visit(walk, origin);
+        inherit(column, origin, NULLS_LIKELY);
     }
     /* The key of an outer join comes from whichever side has the row. */
-    if (kind == OPERATOR_CONCAT ? nplaced < regroup->ninputs : has_optional && nplaced == 1)
-        note(walk, DK_NULLS_LIKELY);
-    if (is_one_of(regroup->operator->name, adds_cells))
-        note(walk, DK_NULLS_LIKELY);
-    if (nplaced == 0)
-        note(walk, DK_NULLS_UNKNOWN);
+    if (regroup->operator->adds_nulls ||(kind == OPERATOR_CONCAT ? nplaced < regroup->ninputs
+                                                                 : has_optional && nplaced == 1))
+        column->nulls = NULLS_LIKELY;
+    if (nplaced == 0 || (kind == OPERATOR_BARRIER && !regroup->operator->passes_columns))
+        add_unknown_values(column);
 }
 
-static bool has_or_had_type(const struct col *column, dk_type type)
+/* A function often passes a column on, so its arguments count for results of the type that they
+ * have, or had before a cast. */
+void nulls_derive_arguments(struct rowset *rows)
 {
-    bool is_cast = column->kind == COL_CALL && strcmp(column->function->name, "astype") == 0;
-    return column->type == type || (is_cast && column->inputs[0]->type == type);
-}
-
-/* A function often passes a column on, so those of its arguments that have the same type count. */
-static void visit_function(struct walk *walk, const struct call *call, dk_type type)
-{
-    note(walk, DK_NULLS_UNKNOWN);
-    for (size_t i = 0; i < call->nlazy; i++)
-        for (int32_t k = 0; k < call->lazy[i]->ncolumns; k++)
-            if (type_is_integer(type) && has_or_had_type(call->lazy[i]->columns[k], type))
-                visit(walk, call->lazy[i]->columns[k]);
-}
-
-static void visit_source(struct walk *walk, const struct col *column)
-{
-    const struct rowset *rows = column->rows;
-    if (column->had_nulls)
-        note(walk, DK_NULLS_LIKELY);
-    else if (rows->kind == ROWS_REGROUPED)
-        visit_operator(walk, rows->regroup, column->number);
-    else if (rows->kind == ROWS_MAP)
-        visit_function(walk, rows->call, column->type);
-    else if (rows->kind != ROWS_SOURCE || !rows->source->type->is_complete)
-        note(walk, DK_NULLS_UNKNOWN);
-    else if (!rows->source->type->is_complete(rows->source, column->number))
-        note(walk, DK_NULLS_LIKELY);
-}
-
-static void visit(struct walk *walk, const struct col *column)
-{
-    if (++walk->nvisits > VISITS_MAX)
-        note(walk, DK_NULLS_LIKELY);
-    if (walk->found == DK_NULLS_LIKELY)
-        return;
-    if (date32_of(column))
-        column = date32_of(column);
-    if (type_is_integer(column->type) && origin_of_index(column) != column) {
-        note(walk, DK_NULLS_UNKNOWN);
-        column = origin_of_index(column);
-    }
-    switch (column->kind) {
-    case COL_SOURCE:
-        visit_source(walk, column);
-        break;
-    case COL_LITERAL:
-        note(walk, view_count_missing(&column->literal->view) ? DK_NULLS_LIKELY : DK_NULLS_NONE);
-        break;
-    case COL_CALL:
-        visit_call(walk, column);
-        break;
-    case COL_AGGREGATE:
-        visit_aggregate(walk, column);
-        break;
-    case COL_TAKE:
-    case COL_SCALAR:
-    case COL_SPREAD:
-    case COL_CARRIED:
-        visit(walk, column->a);
-        break;
-    case COL_ALIGNED:
-        note(walk, DK_NULLS_LIKELY);
-        break;
-    case COL_INDEX:
-    case COL_PROBE:
-        note(walk, DK_NULLS_UNKNOWN);
-        break;
+    for (int type = 0; type < DK_TYPE_COUNT; type++)
+        rows->argument_nulls[type] = NULLS_UNKNOWN;
+    for (size_t i = 0; rows->call && i < rows->call->nlazy; i++) {
+        for (int32_t k = 0; k < rows->call->lazy[i]->ncolumns; k++) {
+            const struct col *column = rows->call->lazy[i]->columns[k];
+            enum nulls nulls = column->nulls == NULLS_ALL ? NULLS_LIKELY : column->nulls;
+            bool is_cast = column->kind == COL_CALL && column->function->nulls == NULLS_OF_CAST;
+            if (type_is_integer(column->type))
+                raise_to(&rows->argument_nulls[column->type], nulls);
+            if (is_cast && type_is_integer(column->inputs[0]->type))
+                raise_to(&rows->argument_nulls[column->inputs[0]->type], nulls);
+        }
     }
 }
 
-dk_nulls column_nulls(const struct col *column)
+static void derive_literal(struct col *column)
 {
-    struct walk walk = {.found = DK_NULLS_NONE};
-    if (column_is_missing(column))
-        return DK_NULLS_ALL;
-    visit(&walk, column);
-    return walk.found;
+    const struct view *view = &column->literal->view;
+    if (view_count_missing(view))
+        column->nulls = view_is_valid(view, 0) ? NULLS_LIKELY : NULLS_ALL;
+    bool is_signed = type_is_integer(view->type) && !type_is_unsigned(view->type);
+    column->bound = is_signed && view->nrows == 1 && column->nulls == NULLS_NONE
+                        ? fabs((double)view_int(view, 0))
+                        : INFINITY;
 }
 
-void nulls_keep(dk_frame frame, dk_frame kept)
+void nulls_derive(struct col *column)
 {
-    for (int32_t i = 0; !kept.expression->error && i < kept.expression->ncolumns; i++) {
-        struct col *column = (struct col *)(uintptr_t)kept.expression->columns[i];
-        column->had_nulls = type_is_integer(column->type) &&
-                            column_nulls(frame.expression->columns[i]) >= DK_NULLS_LIKELY;
+    bool is_integer = type_is_integer(column->type);
+    const struct col *origin = origin_of_index(column);
+    column->nulls = NULLS_NONE;
+    column->bound = 1; /* as of a bool */
+    if (origin != column && (is_integer || holds_times(column->type))) {
+        column->nulls = NULLS_UNKNOWN;
+        inherit(column, origin, is_integer ? NULLS_LIKELY : NULLS_POSSIBLE);
+    } else if (column->kind == COL_LITERAL) {
+        derive_literal(column);
+    } else if (column->kind == COL_CALL) {
+        (column->function->nulls == NULLS_OF_CAST ? derive_cast : derive_call)(column);
+    } else if (column->kind == COL_AGGREGATE) {
+        derive_aggregate(column);
+    } else if (column->kind == COL_SOURCE && column->rows->regroup) {
+        derive_output(column, column->rows->regroup);
+    } else if (column->kind == COL_SOURCE) {
+        column->nulls = is_integer ? column->rows->argument_nulls[column->type] : NULLS_UNKNOWN;
+        add_unknown_values(column);
+    } else if (column->kind == COL_INDEX || column->kind == COL_PROBE ||
+               column->kind == COL_ALIGNED) {
+        column->nulls = column->kind == COL_ALIGNED ? NULLS_LIKELY : NULLS_UNKNOWN;
+        column->bound = INFINITY;
+    } else {
+        inherit(column, column->a, column->kind == COL_SCALAR ? NULLS_LIKELY : NULLS_ALL);
     }
+}
+
+void nulls_of_source(struct col *column, const struct col *persisted)
+{
+    const struct source *source = column->rows->source;
+    column->bound = persisted ? persisted->bound : INFINITY;
+    if (source->type->is_complete)
+        column->nulls =
+            source->type->is_complete(source, column->number) ? NULLS_NONE : NULLS_LIKELY;
+    else if (source->type->has_sampled_nulls &&
+             source->type->has_sampled_nulls(source, column->number))
+        column->nulls = NULLS_LIKELY;
+    else
+        add_unknown_values(column);
+    if (persisted && type_is_integer(column->type) && persisted->nulls >= NULLS_POSSIBLE)
+        inherit(column, persisted, NULLS_LIKELY);
 }

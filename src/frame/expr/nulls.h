@@ -1,14 +1,16 @@
-/* Whether a column expression can have missing values, as far as its sources and operators tell. */
+/* Whether a column expression can have nulls, and how large its integers can be. A new node gets
+ * both from its direct inputs, by what its function or operator declares. */
 #ifndef FRAME_EXPR_NULLS_H
 #define FRAME_EXPR_NULLS_H
 
 #include "frame/expr/expression.h"
 
-/* dk_frame_column_nulls() of one expression. */
-dk_nulls column_nulls(const struct col *column);
-
-/* Notes in `kept`, the persisted columns of `frame`, which of them had missing values at some
- * point. Nobody else has `kept` yet. */
-void nulls_keep(dk_frame frame, dk_frame kept);
+/* Sets `nulls` and `bound` of a source's column. `persisted` is the expression whose results it
+ * holds, or NULL. */
+void nulls_of_source(struct col *column, const struct col *persisted);
+/* Sets them for any other column. */
+void nulls_derive(struct col *column);
+/* Sets `argument_nulls`. */
+void nulls_derive_arguments(struct rowset *rows);
 
 #endif

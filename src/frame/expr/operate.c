@@ -11,7 +11,6 @@
 #include "frame/expr/logical.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
-#include "frame/expr/nulls.h"
 #include "frame/ops/operator.h"
 
 /* `column`, of one row, for use in every row of `rows`. */
@@ -216,7 +215,7 @@ static dk_status use_forms(dk_context *dk, struct calling *calling, struct meeti
 static bool has_nothing_to_fill(const struct function_use *use, const struct meeting *meeting)
 {
     return use->function->fills && use->type != use->inputs[0].type &&
-           column_nulls(meeting->inputs[0]) == DK_NULLS_NONE;
+           meeting->inputs[0]->nulls == NULLS_NONE;
 }
 
 /* A bool of nullable inputs, with its missing values. */

@@ -20,18 +20,17 @@ const struct col *origin_in_input(const struct regroup *regroup, int32_t column,
     return key >= 0 && key < regroup->nkeys ? frame->columns[key] : NULL;
 }
 
-/* NULL: the rows are numbered, or have the index of their source. */
-static const struct col *key_of_rows(const struct rowset *rows)
+const struct col *origin_of_rows(const struct rowset *rows)
 {
-    while (rows->kind != ROWS_GROUP && rows->kind != ROWS_SOURCE && !rows->numbered) {
-        const struct regroup *regroup = rows->regroup;
-        if (regroup && regroup->nkeys > 0 && strcmp(regroup->operator->name, "set_index") == 0)
-            return regroup->inputs[0]->columns[0];
-        if (regroup && regroup->operator->kind == OPERATOR_RESET_INDEX)
-            return NULL;
-        rows = regroup ? regroup->inputs[0]->rows : rows->left;
-    }
-    return rows->kind == ROWS_GROUP ? rows->column : NULL;
+    const struct regroup *regroup = rows->regroup;
+    if (rows->kind == ROWS_GROUP)
+        return rows->column;
+    if (rows->numbered || (regroup && regroup->operator->kind == OPERATOR_RESET_INDEX))
+        return NULL;
+    if (regroup && regroup->nkeys > 0 && regroup->operator->sets_index)
+        return regroup->inputs[0]->columns[0];
+    const struct rowset *input = regroup ? regroup->inputs[0]->rows : rows->left;
+    return input ? input->index_origin : NULL;
 }
 
 /* `column` may be a row key of several levels, of which `level` is meant. */
@@ -40,7 +39,7 @@ static const struct col *origin_of_level(const struct col *column, int64_t level
     while (column && (column->kind == COL_TAKE || column->kind == COL_CARRIED))
         column = column->a;
     if (column && column->kind == COL_INDEX)
-        return origin_of_level(key_of_rows(column->rows), level);
+        return origin_of_level(column->rows->index_origin, level);
     if (!column || column->kind != COL_CALL)
         return column;
     if (column->function->joins_keys)

@@ -8,6 +8,9 @@
  * NULL: none. */
 const struct col *origin_in_input(const struct regroup *regroup, int32_t column, int32_t input);
 
+/* The `index_origin` of a new rowset. */
+const struct col *origin_of_rows(const struct rowset *rows);
+
 /* If `column` is an index or one of its levels: the column that was made that index, as by a
  * group-by. Otherwise, and if there is none, `column` itself. */
 const struct col *origin_of_index(const struct col *column);

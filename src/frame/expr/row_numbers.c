@@ -201,7 +201,7 @@ static bool rowset_is_positional(struct position_search *search, const struct ro
         return false;
     if (!rows->regroup)
         return rowset_is_positional(search, rows->left);
-    if (strcmp(rows->regroup->operator->name, "set_index") == 0)
+    if (rows->regroup->operator->sets_index)
         return false;
     int32_t ninputs = operator_kind_of(rows) == OPERATOR_CONCAT ? rows->regroup->ninputs : 1;
     for (int32_t i = 0; i < ninputs; i++)

@@ -1,9 +1,9 @@
 #include "frame/expr/widening.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "column/nullable.h"
-#include "frame/expr/nulls.h"
 #include "frame/expr/operate.h"
 
 struct widened {
@@ -32,11 +32,6 @@ static bool is_plain_integer(dk_type type)
     return type == type_plain(type) && type_is_integer(type);
 }
 
-static bool has_missing_integers(const struct col *column)
-{
-    return is_plain_integer(column->type) && column_nulls(column) >= DK_NULLS_LIKELY;
-}
-
 /* The operands of a checked function have the type of its result. */
 static dk_status call_checked(dk_context *dk, const struct widened *widened,
                               const struct col *inputs[2], const struct col **out, dk_error *err)
@@ -57,17 +52,24 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
 {
     const struct widened *widened = find_widened(function);
     const struct col *met[FUNCTION_INPUTS_MAX];
-    bool has_missing = false;
+    bool needs_check = false;
     if (!widened)
         return column_call(dk, function, inputs, ninputs, out, err);
     DK_TRY(columns_meet(dk, function, inputs, ninputs, met, err));
+    double bound = widened->checked
+                       ? function->bound(function->op, met[0]->bound, met[ninputs - 1]->bound)
+                       : 0;
     for (int32_t i = 0; i < ninputs; i++) {
-        if (!has_missing_integers(met[i]))
+        if (!is_plain_integer(met[i]->type) || met[i]->nulls < NULLS_POSSIBLE)
             continue;
-        has_missing = true;
+        /* Without a NaT, pandas has int32 for a date's fields. They keep it while it suffices. */
+        bool is_likely = met[i]->nulls >= NULLS_LIKELY;
+        needs_check |= is_likely || (bound >= 0x1p63 && isfinite(bound));
+        if (!is_likely && (met[i]->type != DK_INT32 || bound <= INT32_MAX))
+            continue;
         if (met[i]->type != DK_INT64 && (met[i]->type != DK_UINT64 || widened->is_signed))
             DK_TRY(column_cast(dk, DK_INT64, &met[i], err));
     }
     DK_TRY(column_call(dk, function, met, ninputs, out, err));
-    return has_missing && widened->checked ? call_checked(dk, widened, met, out, err) : DK_OK;
+    return needs_check && widened->checked ? call_checked(dk, widened, met, out, err) : DK_OK;
 }

@@ -37,13 +37,7 @@ const struct col *missing_column(dk_context *dk, const struct rowset *rows, dk_t
 
 bool column_is_missing(const struct col *column)
 {
-    while (column->kind == COL_TAKE || column->kind == COL_CARRIED || column->kind == COL_SPREAD)
-        column = column->a;
-    /* As a bool, NaN is true. */
-    if (column->kind == COL_CALL && strcmp(column->function->name, "astype") == 0 &&
-        column->type != DK_BOOL)
-        return column_is_missing(column->inputs[0]);
-    return column->kind == COL_LITERAL && !view_is_valid(&column->literal->view, 0);
+    return column->nulls == NULLS_ALL;
 }
 
 bool types_differ_in_sign(dk_type a, dk_type b)

@@ -54,6 +54,9 @@ struct row_operator {
     bool lists_output_keys;
     /* It has as many partitions as its last input, which the optimizer may cut at other rows. */
     bool follows_partitions;
+    bool adds_nulls;   /* it makes cells for which no input has a row */
+    bool is_left_join; /* though a barrier: a row may have no match in the second input */
+    bool sets_index;   /* to its first key, if it has one */
     enum partition_listing listing;
     size_t nhead; /* how many numbers come before the listed partitions */
     enum operator_kind kind;

@@ -55,6 +55,11 @@ static dk_type describe_column(const struct source *self, int32_t number, const 
     return csv_source_type(read_only_csv_of(self), number);
 }
 
+static bool has_sampled_nulls(const struct source *self, int32_t column)
+{
+    return read_only_csv_of(self)->columns[column].has_sampled_nulls;
+}
+
 static dk_type outer_type(const struct source *self, int32_t number)
 {
     const struct csv_column *column = &read_only_csv_of(self)->columns[number];
@@ -150,6 +155,7 @@ const struct source_type csv_files = {
     .explain = explain_files,
     .ncolumns = count_columns,
     .column = describe_column,
+    .has_sampled_nulls = has_sampled_nulls,
     .outer_type = outer_type,
     .file_of = file_of_block,
     .path = first_path,

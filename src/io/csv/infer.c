@@ -248,6 +248,7 @@ static void decide(const struct inference *inference, int32_t i)
     bool is_whole = column->type == DK_INT64 || column->type == DK_UINT64;
     if (is_whole && source->options.assume_missing)
         column->type = DK_FLOAT64;
+    column->has_sampled_nulls = column->type == DK_INT64 && inference->seen[i] & CSV_SEEN_MISSING;
     column->may_be_integers = column->type == DK_FLOAT64 && !(inference->seen[i] & CSV_SEEN_FLOAT);
 }
 

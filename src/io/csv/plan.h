@@ -54,6 +54,7 @@ struct csv_column {
     dk_type logical; /* what values of `type` are converted to (cells_logical.h); 0: nothing */
     enum csv_origin origin;
     bool is_nullable;           /* in expressions it is a type with <NA> */
+    bool has_sampled_nulls;     /* see io/source.h */
     bool may_be_integers;       /* it is float64 for missing values only */
     struct date_form date_form; /* of dates, unless there is a ... */
     const char *date_format;    /* ... format for them */

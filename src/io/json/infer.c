@@ -40,6 +40,7 @@ struct inference {
     struct json_source *source;
     struct vector columns; /* struct seen */
     struct text name;
+    size_t nlines;
     bool finds_nested;
 };
 
@@ -140,6 +141,7 @@ static dk_status see_line(struct inference *inference, const struct csv_file *fi
 {
     struct json_value name, value;
     size_t next = 0;
+    inference->nlines++;
     while (!line->fault && json_line_next(line, &name, &value)) {
         inference->name.length = 0;
         if (!json_unescape(&name, &inference->name))
@@ -276,7 +278,7 @@ static dk_status give_type(struct json_source *source, struct json_column *colum
     return DK_OK;
 }
 
-static dk_status make_columns(struct json_source *source, const struct vector *seen,
+static dk_status make_columns(struct json_source *source, const struct vector *seen, size_t nlines,
                               const dk_json_options *options, dk_error *err)
 {
     const struct seen *all = seen->data;
@@ -288,6 +290,8 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
     for (size_t i = 0; i < seen->count; i++) {
         columns[i].name = all[i].name;
         choose_type(&columns[i], &all[i], options->date_type);
+        columns[i].has_sampled_nulls =
+            type_is_integer(columns[i].type) && all[i].nnumbers + all[i].nbools < nlines;
         if (nested_is_leaf(&all[i].tree))
             continue;
         columns[i].type = CONTAINER_TYPE;
@@ -320,7 +324,7 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
             status = see_file(&inference, looked_at[i], sample, err);
     }
     if (status == DK_OK)
-        status = make_columns(source, &inference.columns, options, err);
+        status = make_columns(source, &inference.columns, inference.nlines, options, err);
     text_deinit(&inference.name);
     vector_deinit(&inference.columns);
     return status;

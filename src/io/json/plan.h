@@ -13,8 +13,9 @@ struct json_column {
     dk_type type;
     int64_t unit_ns; /* of timestamps that are numbers; 0: they are texts */
     int32_t ahead;   /* of timestamps with a zone that was inferred: their UTC offset, in seconds */
-    const char *nested; /* the name of its nested type; NULL: it is flat */
-    bool is_given;      /* the type is the caller's, and not that of the sample */
+    const char *nested;     /* the name of its nested type; NULL: it is flat */
+    bool is_given;          /* the type is the caller's, and not that of the sample */
+    bool has_sampled_nulls; /* see io/source.h */
 };
 
 struct json_source {

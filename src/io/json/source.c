@@ -115,6 +115,11 @@ static dk_type describe_column(const struct source *self, int32_t column, const 
     return type_plain(json_of(self)->columns[column].type);
 }
 
+static bool has_sampled_nulls(const struct source *self, int32_t column)
+{
+    return json_of(self)->columns[column].has_sampled_nulls;
+}
+
 static dk_type outer_type(const struct source *self, int32_t column)
 {
     return json_of(self)->columns[column].type;
@@ -284,6 +289,7 @@ const struct source_type json_files = {
     .ncolumns = count_columns,
     .column = describe_column,
     .nested_type = nested_type,
+    .has_sampled_nulls = has_sampled_nulls,
     .outer_type = outer_type,
     .file_of = file_of_block,
     .path = first_path,

@@ -21,6 +21,21 @@ def has_gaps(lazy: Any, i: int = 0) -> bool:
     return bool(_abi.dk_frame_column_nulls(lazy._frame, i) >= _abi.DK_NULLS_LIKELY)
 
 
+def may_be_widened(column: Any) -> bool:
+    """Whether operators compute its narrow integers as int64 where they could overflow. Adding the greatest int32 shows it."""
+    if kinds_of(column) != [_abi.DK_INT32]:
+        return kinds_of(column)[0] in NARROW and has_gaps(column)
+    return kinds_of(column._like(called("widened.add", column, operand(2**31 - 1)))) == [_abi.DK_INT64]
+
+
+def for_arithmetic(thing: Any) -> Any:
+    """An operand of pandas' arithmetic, with int64 for such columns."""
+    if isinstance(thing, FrameBase):
+        names = [name for name, kind in zip(thing._names(), kinds_of(thing), strict=True) if kind in NARROW]
+        return thing._assigned({name: for_arithmetic(thing[name]) for name in names}) if names else thing
+    return thing.astype("int64") if isinstance(thing, SeriesBase) and may_be_widened(thing) else thing
+
+
 def is_placeholder(thing: Any) -> bool:
     """Whether it is a column of None, which is a string column only for lack of values."""
     return isinstance(thing, SeriesBase) and kinds_of(thing) == [_abi.DK_TEXT] and (

@@ -10,16 +10,36 @@ import pandas as pd
 
 from ... import _abi
 from .._calls._arguments import operand
+from .._calls._gaps import may_be_widened, with_new_gaps
 from .._calls._members import as_series
 from .._calls._native import MOST
 from .._expression._kinds import new_series
 
 SCALARS = (bool, int, float, str, datetime.date, datetime.timedelta, np.bool_, np.number, np.datetime64, np.timedelta64)
+NAME = r"`[^`]*`|\w+"
 OPTIONS = {"parser": ("pandas",), "engine": (None, "python", "numexpr"), "inplace": (False,)}
 
 
 def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """rows.query(...) or rows.eval(...); None: the library does not understand it, or would give other types than pandas."""
+    """rows.query(...) or rows.eval(...); None: pandas has to compute it. Narrow integers that can be missing enter arithmetic as
+    int64, because pandas would wrap them around in a partition where none is."""
+    made = by_library(name, rows, args, kwargs)
+    expr = args[0] if args else kwargs.get("expr")
+    if made is not None or not isinstance(expr, str) or not re.search(r"[-+*]", expr):
+        return made
+    used = {one.strip("`") for one in re.findall(NAME, expr)}
+    narrow = [key for key in rows._names() if key in used and may_be_widened(rows[key])]
+    if not narrow:
+        return None
+    made = getattr(rows._assigned({key: rows[key].astype("int64") for key in narrow}), name)(*args, **kwargs)
+    if made.ndim == 1:
+        return made
+    assigned = {one.strip("`") for one in re.findall(rf"^\s*({NAME})\s*=(?!=)", expr, re.MULTILINE)}
+    return made._assigned({key: with_new_gaps(made[key].astype(rows[key].dtype)) for key in narrow if key not in assigned})
+
+
+def by_library(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    """None: the library does not understand it, or would give other types than pandas."""
     options = {key: value for key, value in kwargs.items() if key not in ("expr", "local_dict", "global_dict")}
     expr = args[0] if len(args) == 1 else kwargs.get("expr")
     if not isinstance(expr, str) or "\0" in expr or any(value not in OPTIONS.get(key, ()) for key, value in options.items()):

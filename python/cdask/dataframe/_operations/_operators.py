@@ -15,7 +15,7 @@ from ..._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
 from .._calls._from_memory import from_pandas
-from .._calls._gaps import as_numbers, is_placeholder
+from .._calls._gaps import as_numbers, for_arithmetic, is_placeholder
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
 from .._expression._kinds import RowBase, RowsBase, new_row
@@ -170,7 +170,10 @@ def matched(name, self, other, axis=None, fill_value=None):
         return None
     options = {"fill_value": fill_value, **({"axis": 0} if of_rows else {})}
     is_matched = of_rows or isinstance(other, (pd.DataFrame, type(self)))
-    return rowwise_or_aligned(Method(None, name), self, operand(other) if is_matched else other, **options)
+    other = operand(other) if is_matched else other
+    if name.removeprefix("r") in ("add", "sub", "mul", "pow"):
+        self, other = for_arithmetic(self), for_arithmetic(other)
+    return rowwise_or_aligned(Method(None, name), self, other, **options)
 
 
 def by_calendar(operation, otherwise):

@@ -68,7 +68,7 @@ def of_columns(function: np.ufunc, inputs: Any) -> Any:
             made = operands[0] * operands[0] if name == "square" else made_of(name, operands[0], [])
     except (TypeError, OverflowError):
         return None
-    if numpy_dtype(made.dtype) != dtype:
+    if numpy_dtype(made.dtype) != dtype and name != "square":
         return None
     return made.rename(columns[0].name if columns[0].name == columns[-1].name else None)
 

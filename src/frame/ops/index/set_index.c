@@ -87,6 +87,7 @@ static void explain_set_index(const struct regroup *regroup, struct text *text)
 
 static const struct row_operator set_index_operator = {
     .name = "set_index",
+    .sets_index = true,
     .passes_columns = true,
     .emit = emit_set_index,
     .explain = explain_set_index,

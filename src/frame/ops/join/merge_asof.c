@@ -83,6 +83,7 @@ static void explain_nearest(const struct regroup *regroup, struct text *text)
 
 const struct row_operator nearest_operator = {
     .name = "merge_asof",
+    .is_left_join = true,
     .passes_columns = true,
     .emit = emit_nearest,
     .token = join_token,

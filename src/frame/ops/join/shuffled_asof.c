@@ -243,6 +243,7 @@ static void explain_shuffled_asof(const struct regroup *regroup, struct text *te
 
 const struct row_operator shuffled_asof_operator = {
     .name = "shuffled-asof",
+    .is_left_join = true,
     .task_name = "merge_asof",
     .emit = emit_shuffled_asof,
     .explain = explain_shuffled_asof,

@@ -142,6 +142,7 @@ static dk_status emit_spread(struct regroup_job *job)
 
 static const struct row_operator spread_operator = {
     .name = "pivot",
+    .adds_nulls = true,
     .emit = emit_spread,
     .needs_all = true,
 };

@@ -136,6 +136,7 @@ static dk_status emit_bins(struct regroup_job *job)
 
 static const struct row_operator bins_operator = {
     .name = "resample",
+    .adds_nulls = true,
     .emit = emit_bins,
     .follows_partitions = true,
 };
