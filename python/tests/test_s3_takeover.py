@@ -1,5 +1,6 @@
 """A writer on S3 harms no other writer's files, whatever the clocks say and whenever it loses its lease."""
 # ruff: noqa: F811
+import contextlib
 import io
 import itertools
 import re
@@ -218,6 +219,39 @@ def test_nothing_is_emptied_where_a_late_copy_would_publish_it(s3):
     _, path, headers = next(one for one in s3.proxy.requests if SOURCE_CONDITION in one[2])
     s3.client.copy_object(Bucket="bucket", Key=path.removeprefix("/bucket/"), CopySource=headers["x-amz-copy-source"])
     assert read(s3.url, "csv") == OLD
+
+
+def without_deletes_and_source_conditions(request):
+    if request.command == "DELETE":
+        return request.refuse(403, "AccessDenied")
+    del request.headers[SOURCE_CONDITION]
+    return False
+
+
+@pytest.mark.parametrize("later", [lambda _: False, refuse], ids=["repeated", "withdrawn"])
+def test_only_the_source_of_an_unanswered_copy_keeps_its_bytes(s3, later):
+    sources = []
+
+    def time_out_once(request):
+        if not copies_to("day-0.csv")(request):
+            return without_deletes_and_source_conditions(request)
+        sources.append(request.headers["x-amz-copy-source"])
+        return request.refuse(504, "GatewayTimeout") if len(sources) == 1 else later(request)
+
+    s3.proxy.fault = time_out_once
+    with pytest.raises(OSError) if later is refuse else contextlib.nullcontext():
+        csv(rows_of(OLD, 3), s3.url, {"max_concurrency": 1})
+    [kept] = [name for name in s3.names() if name.startswith(".") and s3.get(name)]
+    assert sources[0].endswith(kept)
+
+
+def test_nothing_is_emptied_after_a_takeover(s3):
+    """The writer cannot know whether its rival's copies have all arrived."""
+    csv(rows_of(OLD), s3.url, {})
+    error = overtaken(s3, is_copy, lambda options: csv(rows_of(NEW), s3.url, options), lambda: dd.recover(s3.url),
+                      without_deletes_and_source_conditions)
+    staged = list(filter(re.compile(r"/[0-9a-f]{16}$").search, s3.names()))
+    assert isinstance(error, OSError) and len(staged) == 2 and all(map(s3.get, staged)) and read(s3.url, "csv") == NEW
 
 
 def test_an_emptied_file_is_not_published(s3):

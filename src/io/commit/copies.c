@@ -2,14 +2,20 @@
 
 #include <zlib.h>
 
+#include "io/commit/object_run.h"
 #include "io/commit/receipt.h"
 #include "io/remote/scope.h"
 #include "io/remote/upload.h"
 
 #define FINGERPRINT_NBYTES ((int64_t)256 << 10) /* at either end of a file */
 
-/* What this process knows of a step. */
 enum outcome { NOT_APPLIED, APPLIED, MAY_BE_APPLIED };
+
+/* What this process knows of a step. */
+struct step_progress {
+    enum outcome outcome;
+    bool may_arrive_late; /* its copy */
+};
 
 /* In the order in which they run. The commit point follows the first. */
 enum stage {
@@ -27,7 +33,7 @@ typedef dk_status (*change_function)(struct change *change, dk_error *err);
 struct applying {
     const struct copy_store *store;
     struct journal journal;
-    uint8_t *outcomes; /* an enum outcome for each step */
+    struct step_progress *progress; /* of each step */
     enum stage stage;
     change_function visit; /* of for_each_undoable() */
     bool keeps_staged;
@@ -38,6 +44,7 @@ struct change {
     const struct commit_step *step;
     const struct copy_store *store;
     enum outcome outcome;
+    bool *may_arrive_late;
     bool is_append;
     uint32_t *checksum; /* of the step, in a journal that was taken over */
     struct arena arena;
@@ -224,7 +231,8 @@ static dk_status apply_change(struct change *change, dk_error *err)
     if (change->outcome == MAY_BE_APPLIED && !change->store->storage)
         DK_TRY(undo_change(change, err));
     return copy_store_copy(change->store, change->staged.text, change->path.text, step->nbytes,
-                           change->is_append && step->kind == STEP_CREATE, err);
+                           change->is_append && step->kind == STEP_CREATE, change->may_arrive_late,
+                           err);
 }
 
 static dk_status require_staged(struct change *change, dk_error *err)
@@ -258,7 +266,8 @@ static dk_status run_change(const struct applying *applying, size_t i, change_fu
     const struct copy_store *store = applying->store;
     struct change change = {.step = &applying->journal.steps.all[i],
                             .store = store,
-                            .outcome = applying->outcomes[i],
+                            .outcome = applying->progress[i].outcome,
+                            .may_arrive_late = &applying->progress[i].may_arrive_late,
                             .checksum =
                                 applying->journal.all ? &applying->journal.all[i].checksum : NULL,
                             .is_append = applying->journal.receipt > 0};
@@ -279,17 +288,17 @@ static dk_status apply_step(void *self, size_t i, dk_error *err)
         return DK_OK;
     dk_status status = run_change(applying, i, apply_change, &own);
     if (!storage_is_conflict(&own) && !storage_is_denied(&own))
-        applying->outcomes[i] = MAY_BE_APPLIED;
+        applying->progress[i].outcome = MAY_BE_APPLIED;
     if (status != DK_OK)
         return error_set(err, status, "%s", own.message);
-    applying->outcomes[i] = APPLIED;
+    applying->progress[i].outcome = APPLIED;
     return DK_OK;
 }
 
 static dk_status visit_undoable(void *self, size_t i, dk_error *err)
 {
     const struct applying *applying = self;
-    bool may_be_there = can_undo(applying, i) && applying->outcomes[i] != NOT_APPLIED;
+    bool may_be_there = can_undo(applying, i) && applying->progress[i].outcome != NOT_APPLIED;
     return may_be_there ? run_change(applying, i, applying->visit, err) : DK_OK;
 }
 
@@ -333,6 +342,20 @@ static dk_status finish(struct applying *applying, dk_error *err)
 
 /* ---- commits ---- */
 
+static dk_status pin_staged(struct change *change, dk_error *err)
+{
+    return object_run_pin(change->store->memory, change->staged.text, err);
+}
+
+static dk_status end_journal(const struct applying *applying, dk_error *err)
+{
+    for (size_t i = 0; i < applying->journal.steps.count; i++) {
+        if (applying->progress[i].may_arrive_late)
+            DK_TRY(run_change(applying, i, pin_staged, err));
+    }
+    return copy_store_end(applying->store, err);
+}
+
 /* Takes back a commit that has replaced nothing. `status` is its error. */
 static dk_status withdraw(struct applying *applying, dk_status status, dk_error *err)
 {
@@ -343,7 +366,7 @@ static dk_status withdraw(struct applying *applying, dk_status status, dk_error 
     if (may_be_committed && object_lock_record(store->lock, &applying->journal, NULL) != DK_OK)
         return journal_uncertain_error(store->folder, status, err);
     bool has_ended = for_each_undoable(applying, undo_change, NULL) == DK_OK &&
-                     copy_store_end(store, NULL) == DK_OK;
+                     end_journal(applying, NULL) == DK_OK;
     /* The next writer follows a journal that stays, and that of a mount is still committed. */
     return has_ended || store->storage ? status
                                        : journal_unfinished_error(store->folder, status, err);
@@ -353,7 +376,7 @@ static dk_status withdraw(struct applying *applying, dk_status status, dk_error 
 static bool can_withdraw(const struct applying *applying)
 {
     for (size_t i = 0; i < applying->journal.steps.count; i++) {
-        if (applying->outcomes[i] != NOT_APPLIED && !can_undo(applying, i))
+        if (applying->progress[i].outcome != NOT_APPLIED && !can_undo(applying, i))
             return false;
     }
     return applying->journal.receipt <= 0;
@@ -375,7 +398,7 @@ static dk_status commit(struct applying *applying, dk_error *err)
     if ((status = finish(applying, err)) != DK_OK && can_withdraw(applying))
         return withdraw(applying, status, err);
     if (status == DK_OK)
-        status = copy_store_end(store, err);
+        status = end_journal(applying, err);
     return status == DK_OK ? DK_OK : journal_unfinished_error(applying->store->folder, status, err);
 }
 
@@ -402,7 +425,8 @@ static dk_status finish_interrupted(struct applying *applying, dk_error *err)
 static dk_status recover(struct applying *applying, dk_error *err)
 {
     const char *folder = applying->store->folder;
-    memset(applying->outcomes, MAY_BE_APPLIED, applying->journal.steps.count);
+    for (size_t i = 0; i < applying->journal.steps.count; i++)
+        applying->progress[i].outcome = MAY_BE_APPLIED;
     dk_status status =
         (applying->journal.is_committed ? finish_interrupted : undo_interrupted)(applying, err);
     if (status != DK_OK)
@@ -418,14 +442,15 @@ static dk_status run_to_the_end(const struct copy_store *store, struct journal j
     struct storage_scope scope = {.storage = store->storage,
                                   .is_cleanup = scope_current() && scope_current()->is_cleanup};
     struct applying applying = {.store = store, .journal = journal, .keeps_staged = keeps_staged};
-    if (!(applying.outcomes = memory_calloc(store->memory, journal.steps.count + 1)))
+    size_t nbytes = (journal.steps.count + 1) * sizeof(*applying.progress);
+    if (!(applying.progress = memory_calloc(store->memory, nbytes)))
         return run == commit && journal.is_committed
                    ? journal_unfinished_error(store->folder, error_nomem(err), err)
                    : error_nomem(err);
     scope_enter(&scope);
     dk_status status = run(&applying, err);
     scope_leave(&scope);
-    memory_free(store->memory, applying.outcomes, journal.steps.count + 1);
+    memory_free(store->memory, applying.progress, nbytes);
     return status;
 }
 

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 
+#include "io/remote/answer.h"
 #include "io/remote/listing.h"
 #include "io/remote/transfers.h"
 #include "io/remote/upload.h"
@@ -70,7 +71,7 @@ dk_status copy_store_read(const struct data_file *file, int64_t offset, void *to
 }
 
 dk_status copy_store_copy(const struct copy_store *store, const char *from, const char *to,
-                          int64_t nbytes, bool is_exclusive, dk_error *err)
+                          int64_t nbytes, bool is_exclusive, bool *may_arrive_late, dk_error *err)
 {
     DK_TRY(copy_store_check(store, err));
     if (!store->storage) {
@@ -82,7 +83,10 @@ dk_status copy_store_copy(const struct copy_store *store, const char *from, cons
                                      .argument = from,
                                      .nbytes = nbytes,
                                      .is_exclusive = is_exclusive};
-    return storage_call(store->storage, &copy, err);
+    struct storage_answer answer;
+    dk_status status = storage_ask(store->storage, &copy, &answer, err);
+    *may_arrive_late = answer.may_arrive_late;
+    return status;
 }
 
 /* A request that stalls must not remove a file that the next writer has put there since. */

@@ -29,9 +29,10 @@ dk_status copy_store_find(const struct copy_store *store, struct arena *arena, c
                           struct data_file *out, dk_error *err) DK_NODISCARD;
 dk_status copy_store_read(const struct data_file *file, int64_t offset, void *to, int64_t nbytes,
                           dk_error *err) DK_NODISCARD;
-/* On a mount, every copy is exclusive. */
+/* On a mount, every copy is exclusive. `*may_arrive_late` is as in io/remote/answer.h. */
 dk_status copy_store_copy(const struct copy_store *store, const char *from, const char *to,
-                          int64_t nbytes, bool is_exclusive, dk_error *err) DK_NODISCARD;
+                          int64_t nbytes, bool is_exclusive, bool *may_arrive_late,
+                          dk_error *err) DK_NODISCARD;
 /* Removes a file that was found, unless it has changed since or the lease is lost. */
 dk_status copy_store_remove(const struct copy_store *store, struct arena *arena,
                             const struct data_file *file, dk_error *err) DK_NODISCARD;

@@ -9,6 +9,8 @@
 #include "io/remote/transfers.h"
 #include "io/remote/upload.h"
 
+#define PINNED_SUFFIX ".pinned"
+
 struct run_listing {
     const struct staging *staging;
     struct arena arena;
@@ -85,31 +87,40 @@ static bool has_staged(const struct run_listing *listing)
     return false;
 }
 
-/* Tries it with the object `empty`: servers may ignore the condition, or have other ETags. */
-static bool refuses_emptied_sources(dk_storage *storage, const char *empty)
+static bool has_staged_rows(const struct data_file *file)
 {
-    struct fs_path trial;
-    dk_error own = {0};
-    const dk_storage_request copy = {.operation = DK_STORAGE_COPY,
-                                     .url = fs_format(&trial, "%s.trial", empty),
-                                     .argument = empty,
-                                     .nbytes = 1};
-    return storage_call(storage, &copy, &own) != DK_OK && strstr(own.message, "PreconditionFailed");
+    return file->nbytes > 0 && staging_is_id(fs_name(file->path));
 }
 
-/* An emptied file must never be published. Every later commit finds the mark, and a copy that is on
- * its way fails on the ETag. */
+dk_status object_run_pin(struct memory *memory, const char *staged, dk_error *err)
+{
+    struct fs_path mark;
+    return upload_bytes(memory, fs_format(&mark, "%s" PINNED_SUFFIX, staged), "", 0, err);
+}
+
+static dk_status pin_listed(void *self, size_t i, dk_error *err)
+{
+    const struct run_listing *listing = self;
+    const struct data_file *file = file_at(listing, i);
+    return has_staged_rows(file) ? object_run_pin(listing->arena.memory, file->path, err) : DK_OK;
+}
+
+/* A commit that takes the journal after the check finds the mark, and publishes nothing. One that
+ * has had it before has left its pins. */
 static dk_status empty_staged(void *self, size_t i, dk_error *err)
 {
     const struct run_listing *listing = self;
     const struct data_file *file = file_at(listing, i);
     struct fs_path mark;
-    if (file->nbytes <= 0 || !staging_is_id(fs_name(file->path)))
+    bool is_pinned = false;
+    if (!has_staged_rows(file))
+        return DK_OK;
+    DK_TRY(remote_exists(listing->arena.memory, fs_format(&mark, "%s" PINNED_SUFFIX, file->path),
+                         &is_pinned, err));
+    if (is_pinned)
         return DK_OK;
     fs_format(&mark, "%s" EMPTIED_SUFFIX, file->path);
     DK_TRY(upload_bytes(listing->arena.memory, mark.text, "", 0, err));
-    if (!refuses_emptied_sources(listing->staging->storage, mark.text))
-        return error_set(err, DK_ENOTSUP, "%s: cannot be emptied safely", file->path);
     DK_TRY(object_lock_check(listing->staging->object_lock, err));
     return upload_bytes(listing->arena.memory, file->path, "", 0, err);
 }
@@ -178,10 +189,16 @@ dk_status object_run_fence(const struct staging *staging, const char *run, dk_er
     struct run_listing listing;
     dk_error own = {0};
     init_listing(&listing, staging);
+    bool is_own = strcmp(run, staging->run.text) == 0;
     dk_status status = list_files(&listing, run, &own);
-    if (status == DK_OK)
+    if (status == DK_OK && !is_own)
         status = remove_listed(&listing, run, true, &own);
+    bool have_stayed = status == DK_OK ? is_own : storage_is_denied(&own);
+    if (have_stayed)
+        status = staging->storage->file_system
+                     ? DK_OK /* where nothing is emptied */
+                     : transfers_for_each(staging->storage, listing.files.count, pin_listed,
+                                          &listing, &own);
     deinit_listing(&listing);
-    return status == DK_OK || storage_is_denied(&own) ? DK_OK
-                                                      : error_set(err, status, "%s", own.message);
+    return status == DK_OK ? DK_OK : error_set(err, status, "%s", own.message);
 }

@@ -104,8 +104,7 @@ static dk_status recover(const struct staging *staging, const char *id, dk_error
         return journal_refusal(store.folder, JOURNAL_NAME, "it names files outside of the folder",
                                err);
     DK_TRY(copies_recover(&store, left, is_own, err));
-    if (!is_own)
-        DK_TRY(object_run_fence(staging, run.text, err));
+    DK_TRY(object_run_fence(staging, run.text, err));
     return object_lock_record(store.lock, &(struct journal){.steps.id = id}, err);
 }
 

@@ -50,6 +50,7 @@ struct http_response {
     struct text location; /* absolute */
     bool may_retry;       /* the failure may pass */
     bool was_repeated;    /* an earlier PUT or POST may have had its effect */
+    bool may_arrive_late; /* as in answer.h, of all requests that s3_send() has used it for */
 };
 
 void http_response_init(struct http_response *response, struct memory *memory);

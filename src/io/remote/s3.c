@@ -269,7 +269,7 @@ static dk_status copy_large(struct s3_call *call, dk_error *err)
     return status;
 }
 
-/* A request may arrive long after its repetition, when the staged file has been emptied. */
+/* Earlier releases empty a staged file whose copy may be on its way, and rely on the condition. */
 static dk_status copy_object(struct s3_call *call, dk_error *err)
 {
     const dk_storage_request *request = call->request;
@@ -313,7 +313,8 @@ static dk_status dispatch(struct s3_call *call, dk_error *err)
     return error_set(err, DK_EINVAL, "%s: S3 does not support this operation", request->url);
 }
 
-dk_status s3_call(dk_storage *storage, const dk_storage_request *request, dk_error *err)
+dk_status s3_call(dk_storage *storage, const dk_storage_request *request,
+                  struct storage_answer *answer, dk_error *err)
 {
     struct memory *memory = storage->arena.memory;
     struct s3_call call = {.storage = storage, .request = request};
@@ -324,6 +325,7 @@ dk_status s3_call(dk_storage *storage, const dk_storage_request *request, dk_err
     text_init(&call.query, memory);
     text_init(&call.value, memory);
     dk_status status = dispatch(&call, err);
+    *answer = (struct storage_answer){call.response.may_arrive_late, call.response.date_ns};
     text_deinit(&call.value);
     text_deinit(&call.query);
     http_response_deinit(&call.response);

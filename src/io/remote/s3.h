@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 #include <time.h>
 
+#include "io/remote/answer.h"
 #include "io/remote/exchange.h"
 
 #define S3_REGION_MAX 64
@@ -157,6 +158,6 @@ dk_status s3_read_listing(struct xml_span page, const char *prefix, bool has_oth
 /* ---- s3.c ---- */
 
 dk_status s3_call(dk_storage *storage, const dk_storage_request *request,
-                  dk_error *err) DK_NODISCARD;
+                  struct storage_answer *answer, dk_error *err) DK_NODISCARD;
 
 #endif

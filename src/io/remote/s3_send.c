@@ -256,8 +256,11 @@ dk_status s3_send(dk_storage *storage, const struct s3_request *request,
                                          .nbytes = read ? read->nbytes : 0};
     text_init(&sending.code, memory);
     text_init(&sending.scratch, memory);
+    bool was_unanswered = response->may_arrive_late;
     dk_status status = http_retry(storage->s3->max_attempts, response, try_request, &sending, err);
     response->was_repeated = sending.was_repeated;
+    response->may_arrive_late =
+        was_unanswered || sending.was_repeated || (status != DK_OK && sending.may_have_arrived);
     if (status != DK_OK && (sending.code.failed || sending.scratch.failed))
         status = error_nomem(err);
     text_deinit(&sending.code);

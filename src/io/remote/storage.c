@@ -253,8 +253,10 @@ static dk_status call_driver(dk_storage *storage, const dk_storage_request *requ
     return DK_OK;
 }
 
-dk_status storage_call(dk_storage *storage, const dk_storage_request *request, dk_error *err)
+dk_status storage_ask(dk_storage *storage, const dk_storage_request *request,
+                      struct storage_answer *answer, dk_error *err)
 {
+    *answer = (struct storage_answer){0};
     DK_TRY(scope_check(scope_current(), err));
     bool is_s3 = !storage->file_system &&
                  (has_scheme(request->url, "s3") || has_scheme(request->url, "s3a"));
@@ -267,11 +269,17 @@ dk_status storage_call(dk_storage *storage, const dk_storage_request *request, d
     if (storage_is_http(storage, request->url))
         return http_call(storage, request, err);
     if (is_s3)
-        return s3_call(storage, request, err);
+        return s3_call(storage, request, answer, err);
     return error_set(err, DK_ENOTSUP,
                      "%s: only s3://, http:// and https:// are built in: use the Python package, "
                      "which has the file systems of fsspec, or download the files",
                      request->url);
+}
+
+dk_status storage_call(dk_storage *storage, const dk_storage_request *request, dk_error *err)
+{
+    struct storage_answer answer;
+    return storage_ask(storage, request, &answer, err);
 }
 
 dk_status storage_report(const dk_storage_request *request, dk_storage_entry entry, dk_error *err)
