@@ -3,6 +3,7 @@
 import contextlib
 import io
 import itertools
+import os
 import re
 import threading
 import uuid
@@ -107,6 +108,43 @@ def test_a_writer_without_its_lease_removes_nothing(s3, server, how, rows):
     error = overtaken(s3, copies_to("part.4.parquet" if how == "append" else "part.1.parquet"),
                       lambda options: parquet(rows_of(NEW), s3.url, options, **{how: True}), rival.compute, server)
     assert isinstance(error, OSError) and read(s3.url) == (OLD if how == "append" else NEW) + rows
+
+
+def of_another_machine(journal):
+    """Nothing shows whether its holder is alive."""
+    return journal[:-41] + b"\1" * 24 + journal[-17:]
+
+
+def test_a_journal_that_is_old_by_the_servers_clock_is_not_waited_for(s3):
+    interrupt(s3, is_copy, lambda: csv(rows_of(NEW, 1), s3.url, IN_TURN))
+    s3.put(JOURNAL, of_another_machine(s3.get(JOURNAL)))
+    looks = itertools.count()
+
+    def age(request):
+        if request.command != "HEAD" or not request.path.endswith(JOURNAL):
+            return request.command == "GET" and request.path.endswith(JOURNAL) and next(looks) > 3 and refuse(request)
+        status, headers, body = request.ask_server()
+        return request.answer(status, headers | {"Last-Modified": "Mon, 01 Jan 2001 00:00:00 GMT"}, body)
+
+    s3.proxy.fault = age
+    dd.recover(s3.url)
+    assert not s3.names()
+
+
+def test_a_journal_that_is_old_by_a_drivers_clock_is_not_waited_for(s3, tmp_path):
+    local, looks = pytest.importorskip("fsspec.implementations.local"), itertools.count()
+    interrupt(s3, is_copy, lambda: csv(rows_of(NEW, 1), s3.url, IN_TURN))
+    (tmp_path / JOURNAL).write_bytes(left := of_another_machine(s3.get(JOURNAL)))
+    os.utime(tmp_path / JOURNAL, (10**9, 10**9))
+
+    class Watched(pytest.importorskip("fsspec.implementations.dirfs").DirFileSystem):
+        def info(self, path, **options):
+            if path.endswith(JOURNAL) and self.exists(path) and self.cat_file(path) == left:
+                assert next(looks) < 20
+            return super().info(path, **options)
+
+    parquet(rows_of(NEW, 1), tmp_path.name, None, filesystem=Watched(str(tmp_path.parent), local.LocalFileSystem()))
+    assert next(looks) and os.listdir(tmp_path) == ["part.0.parquet"]
 
 
 def test_a_late_look_finds_the_next_writers_file(s3):

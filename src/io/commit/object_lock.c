@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/time.h"
+#include "io/commit/object_clock.h"
 #include "io/remote/listing.h"
 #include "io/remote/transfers.h"
 #include "platform/machine.h"
@@ -18,6 +19,7 @@ struct stored {
     struct journal journal;
     struct token bytes;
     int64_t seen_ns; /* when these bytes were first found */
+    bool was_dated;  /* their age has been asked for */
 };
 
 struct object_lock {
@@ -56,8 +58,10 @@ static dk_status fetch_once(const char *url, struct stored *out, dk_error *err)
         return error_nomem(err);
     DK_TRY(storage_call(out->file.remote->storage, &read, err));
     out->bytes = token_of(read.bytes, (size_t)nbytes);
-    if (!token_equal(before, out->bytes))
+    if (!token_equal(before, out->bytes)) {
         out->seen_ns = time_now_ns();
+        out->was_dated = false;
+    }
     dk_status status =
         nbytes ? journal_decode(&out->arena, read.bytes, (size_t)nbytes, &out->journal) : DK_OK;
     return status == DK_OK ? DK_OK : error_set(err, status, "%s", dk_status_text(status));
@@ -90,8 +94,16 @@ static uint64_t context_of(const struct transfers *transfers)
     return hash_u64((uintptr_t)transfers) | 1;
 }
 
-/* Silence counts only for as long as this process has watched it: the server has another clock. */
-static bool is_abandoned(const struct stored *stored, struct transfers *transfers)
+/* The machines of one storage may differ a little in their time, hence the margin. */
+static bool was_silent_before(struct stored *stored, bool may_write)
+{
+    if (stored->was_dated)
+        return false;
+    stored->was_dated = true;
+    return object_is_older(&stored->file, 4 * LEASE_NS, may_write);
+}
+
+static bool is_abandoned(struct stored *stored, struct transfers *transfers, bool may_write)
 {
     const struct journal *journal = &stored->journal;
     const struct holder self = holder_self();
@@ -99,7 +111,7 @@ static bool is_abandoned(const struct stored *stored, struct transfers *transfer
                   journal->context == context_of(transfers);
     return !journal->context || holder_has_died(journal->holder) ||
            (is_own && !atomic_load(&transfers->njournals)) ||
-           time_now_ns() - stored->seen_ns > LEASE_NS;
+           time_now_ns() - stored->seen_ns > LEASE_NS || was_silent_before(stored, may_write);
 }
 
 dk_status object_lock_exists(struct memory *memory, const char *folder, bool *out, dk_error *err)
@@ -150,7 +162,7 @@ static dk_status await_end(struct stored *stored, const char *folder, const char
             *has_ended |= attempt || !stored->journal.steps.count;
             return DK_OK;
         }
-        if (time_now_ns() - begun_ns > LEASE_NS || is_abandoned(stored, transfers)) {
+        if (time_now_ns() - begun_ns > LEASE_NS || is_abandoned(stored, transfers, false)) {
             bool exists = false; /* its holder may have finished just now */
             DK_TRY(object_lock_exists(stored->arena.memory, folder, &exists, err));
             if (exists)
@@ -350,7 +362,7 @@ static dk_status take(struct object_lock *lock, const char *id, dk_error *err)
     struct stored *stored = &lock->taken_over;
     bool is_taken = false;
     for (int attempt = 0;; attempt += attempt < INT16_MAX) {
-        if (!stored->file.nbytes || is_abandoned(stored, lock->transfers))
+        if (!stored->file.nbytes || is_abandoned(stored, lock->transfers, true))
             DK_TRY(try_to_take(lock, id, &is_taken, err));
         if (is_taken)
             return DK_OK;
