@@ -205,6 +205,25 @@ def test_recovery_removes_the_old_files_that_were_listed(s3, is_of_earlier_relea
     assert s3.names() == ["b.txt"] * (not is_of_earlier_release) + ["part.0.parquet"]
 
 
+@pytest.mark.parametrize("has_checksum", [True, False])
+def test_recovery_recognizes_an_old_file_with_another_etag(s3, has_checksum):
+    """As in a copy of the bucket. An earlier release has recorded the size and the ETag alone."""
+    parquet(rows_of(OLD), s3.url, {})
+    interrupt(s3, lambda request: request.command == "DELETE" and request.path.endswith(".parquet"),
+              lambda: parquet(rows_of(NEW, 1), s3.url, IN_TURN, overwrite=True))
+    old = {"Bucket": "bucket", "Key": f"{s3.prefix}/part.1.parquet"}
+    upload = {**old, "UploadId": s3.client.create_multipart_upload(**old)["UploadId"]}
+    tag = s3.client.upload_part(**upload, PartNumber=1, Body=s3.get("part.1.parquet"))["ETag"]
+    s3.client.complete_multipart_upload(**upload, MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": tag}]})
+    if not has_checksum:
+        s3.put(JOURNAL, re.sub(rb"(?s)(?<=1\.parquet\0.{16}).{8}", bytes(8), s3.get(JOURNAL)))
+        with pytest.raises(OSError, match="part.1.parquet.* another ETag.* remove this file"):
+            dd.recover(s3.url)
+        s3.client.delete_object(**old)
+    dd.recover(s3.url)
+    assert read(s3.url) == NEW
+
+
 def test_staged_files_age_by_the_servers_clock(s3):
     young, old = (f".cdask-{digit * 16}/{digit * 16}" for digit in "01")
 

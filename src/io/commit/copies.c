@@ -8,6 +8,7 @@
 #include "io/remote/upload.h"
 
 #define FINGERPRINT_NBYTES ((int64_t)256 << 10) /* at either end of a file */
+#define TAIL_NBYTES        ((int64_t)16 << 10)  /* of a file that is removed */
 
 enum outcome { NOT_APPLIED, APPLIED, MAY_BE_APPLIED };
 
@@ -91,17 +92,42 @@ static uint32_t tag_of(const struct data_file *file)
     return *tag ? (uint32_t)crc32_z(0, (const unsigned char *)tag, strcspn(tag, "\"")) : 0;
 }
 
+/* 0: it cannot be read, as in an archive. */
+static uint32_t checksum_tail(const struct data_file *file)
+{
+    unsigned char tail[TAIL_NBYTES];
+    int64_t nbytes = file->nbytes < TAIL_NBYTES ? file->nbytes : TAIL_NBYTES;
+    return copy_store_read(file, file->nbytes - nbytes, tail, nbytes, NULL) == DK_OK
+               ? (uint32_t)crc32_z(0, tail, (size_t)nbytes) | 1
+               : 0;
+}
+
 void copies_note_removed(struct commit_step *step, const struct data_file *file)
 {
     step->nbytes = file->nbytes;
     step->checksum = tag_of(file);
+    step->tail_checksum = step->checksum ? checksum_tail(file) : 0;
 }
 
-static bool is_old_file(const struct commit_step *step, const struct data_file *file)
+/* The same bytes may get another ETag when a bucket is copied, restored or encrypted. */
+static dk_status is_old_file(const struct commit_step *step, const struct data_file *file,
+                             bool *out, dk_error *err)
 {
     uint32_t tag = tag_of(file);
-    return tag && step->checksum ? tag == step->checksum
+    *out = tag && step->checksum ? tag == step->checksum
                                  : !step->nbytes || step->nbytes == file->nbytes;
+    if (*out || step->nbytes != file->nbytes)
+        return DK_OK;
+    uint32_t tail = step->tail_checksum ? checksum_tail(file) : 0;
+    if (!tail)
+        return error_set(
+            err, DK_EIO,
+            "%s: the write removes a file of this name and size, but with another ETag, and their "
+            "bytes cannot be compared. If the bucket was copied, remove this file; if another "
+            "program has written it, move it away. Then recover the folder again",
+            file->path);
+    *out = tail == step->tail_checksum;
+    return DK_OK;
 }
 
 /* Of a range of the file. It is never 0. */
@@ -185,9 +211,9 @@ static dk_status remove_old(struct change *change, dk_error *err)
 {
     struct data_file old;
     DK_TRY(find_file(change, change->path.text, &old, err));
-    return is_old_file(change->step, &old)
-               ? copy_store_remove(change->store, &change->arena, &old, err)
-               : DK_OK;
+    bool is_old = false;
+    DK_TRY(is_old_file(change->step, &old, &is_old, err));
+    return is_old ? copy_store_remove(change->store, &change->arena, &old, err) : DK_OK;
 }
 
 /* What another program has written stays. */

@@ -26,7 +26,10 @@ struct commit_step {
     /* Of STEP_ADD, to tell its file from another program's. Unlike an inode number, these survive a
      * copy to another file system, and change when the file is rewritten in place. ../README.md
      * says what a commit by copies keeps in them. */
-    int64_t mtime_ns;  /* 0: any */
+    union {
+        int64_t mtime_ns;      /* 0: any */
+        int64_t tail_checksum; /* of STEP_HIDE on an object store; 0: not known */
+    };
     uint32_t checksum; /* of the first and last bytes */
 };
 
