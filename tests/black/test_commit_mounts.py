@@ -154,14 +154,15 @@ def test_writer_that_is_taken_for_dead(writers, tmp_path, format, mode, lacks):
     assert ends == {"done", "OSError"}
 
 
-def test_append_that_is_taken_for_dead_without_rename(writers, tmp_path):
-    """Whenever its journal arrives, the folder stays readable and has the rows of the other writer."""
-    (first, second), scene = writers, Scene(tmp_path, "parquet", "append")
+@pytest.mark.parametrize("format, mode", [("parquet", "append"), ("parquet", "overwrite"), ("one csv", "append")])
+def test_writer_that_is_taken_for_dead_without_rename(writers, tmp_path, format, mode):
+    """Whenever its journal, a removal or a copy arrives, the folder stays readable and has the rows of the other writer."""
+    (first, second), scene = writers, Scene(tmp_path, format, mode)
     for process in stalls(first, scene, MOUNTPOINT):
         for lease in scene.root.rglob("*.lease"):
             os.utime(lease, (time.time() - 60,) * 2)
         second.arm(scene.root, 0, lacks=MOUNTPOINT)
-        second.begin("parquet", "append", scene.out, OTHERS[0])
+        second.begin(format, mode, scene.out, OTHERS[0])
         assert second.end() == "done"
         os.kill(process, signal.SIGCONT)
         allowed = outcomes(scene, True) + outcomes(scene, first.end() == "done")

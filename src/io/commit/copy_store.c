@@ -2,6 +2,7 @@
 
 #include <errno.h>
 
+#include "io/commit/gate.h"
 #include "io/remote/answer.h"
 #include "io/remote/listing.h"
 #include "io/remote/transfers.h"
@@ -21,13 +22,38 @@ dk_status copy_store_check(const struct copy_store *store, dk_error *err)
     return lease_is_lost(store->lease) ? lease_lost_error(store->folder, err) : DK_OK;
 }
 
+/* Whether that is the cause of an operation's `error`. */
+static bool is_gate_closed(const struct copy_store *store, int error)
+{
+    return error && fs_stat(store->gate).kind != FS_FOLDER;
+}
+
+static dk_status remove_on_mount(const struct copy_store *store, const char *path, dk_error *err)
+{
+    struct fs_path gated;
+    int error = fs_remove(gate_path(store->gate, path, &gated));
+    return is_gate_closed(store, error) ? lease_lost_error(store->folder, err)
+                                        : status_of(error == ENOENT ? 0 : error, path, err);
+}
+
+static dk_status copy_on_mount(const struct copy_store *store, const char *from, const char *to,
+                               dk_error *err)
+{
+    struct fs_path gated;
+    int error = fs_make_parents(to);
+    if (!error)
+        error = fs_copy(from, gate_path(store->gate, to, &gated));
+    return is_gate_closed(store, error) ? lease_lost_error(store->folder, err)
+                                        : status_of(error, to, err);
+}
+
 dk_status copy_store_end(const struct copy_store *store, dk_error *err)
 {
     struct fs_path path;
     if (store->storage)
         return object_lock_end(store->lock, err);
     DK_TRY(copy_store_check(store, err));
-    return status_of(fs_remove(fs_join(&path, store->folder, JOURNAL_NAME)), path.text, err);
+    return remove_on_mount(store, fs_join(&path, store->folder, JOURNAL_NAME), err);
 }
 
 dk_status copy_store_for_each(const struct copy_store *store, size_t count,
@@ -74,10 +100,8 @@ dk_status copy_store_copy(const struct copy_store *store, const char *from, cons
                           int64_t nbytes, bool is_exclusive, bool *may_arrive_late, dk_error *err)
 {
     DK_TRY(copy_store_check(store, err));
-    if (!store->storage) {
-        int error = fs_make_parents(to);
-        return status_of(error ? error : fs_copy(from, to), to, err);
-    }
+    if (!store->storage)
+        return copy_on_mount(store, from, to, err);
     const dk_storage_request copy = {.operation = DK_STORAGE_COPY,
                                      .url = to,
                                      .argument = from,
@@ -116,8 +140,7 @@ dk_status copy_store_remove(const struct copy_store *store, struct arena *arena,
     DK_TRY(copy_store_check(store, err));
     if (store->storage)
         return remove_version(store, arena, file, err);
-    int error = fs_remove(file->path);
-    return status_of(error == ENOENT ? 0 : error, file->path, err);
+    return remove_on_mount(store, file->path, err);
 }
 
 dk_status copy_store_rewrite(const struct copy_store *store, struct arena *arena,

@@ -13,6 +13,7 @@ struct copy_store {
     dk_storage *storage;       /* NULL: a mount */
     struct object_lock *lock;  /* of an object store */
     const struct lease *lease; /* of a mount */
+    const char *gate;          /* of a mount (gate.h) */
 };
 
 /* Fails if the lease is lost. */

@@ -4,6 +4,7 @@
 
 #include "base/plain.h"
 #include "io/commit/copies.h"
+#include "io/commit/gate.h"
 
 /* ---- messages ---- */
 
@@ -180,7 +181,7 @@ static dk_status commit_by_copies(const struct staging *staging, const struct co
                                   struct memory *memory, dk_error *err)
 {
     const char *folder = staging->folder.text;
-    struct fs_path path;
+    struct fs_path path, gate;
     struct arena arena;
     /* A journal that cannot be removed would keep readers out for ever. */
     if (fs_put(fs_join(&path, staging->run.text, "trial"), "", 1) == 0 &&
@@ -190,9 +191,12 @@ static dk_status commit_by_copies(const struct staging *staging, const struct co
                          "write needs one of the two: allow removing (Mountpoint has "
                          "--allow-delete), or write to the bucket's URL",
                          staging->target.text);
+    int error = gate_open(folder, &gate);
+    if (error)
+        return lease_is_lost(steps->lease) ? lease_lost_error(folder, err)
+                                           : error_errno(err, error, folder);
     arena_init(&arena, memory);
-    int error =
-        write_journal_of_copies(staging, steps, &arena, fs_join(&path, folder, JOURNAL_NAME));
+    error = write_journal_of_copies(staging, steps, &arena, fs_join(&path, folder, JOURNAL_NAME));
     bool is_lost = lease_is_lost(steps->lease);
     if (is_lost)
         remove_late_journal(folder, steps, &arena);
@@ -204,13 +208,28 @@ static dk_status commit_by_copies(const struct staging *staging, const struct co
             (void)fs_remove(path.text);
         return error_errno(err, error, folder);
     }
-    const struct copy_store store = {.folder = folder, .memory = memory, .lease = steps->lease};
+    const struct copy_store store = {
+        .folder = folder, .memory = memory, .lease = steps->lease, .gate = gate.text};
     DK_TRY(copies_commit(&store, (struct journal){.steps = *steps, .is_committed = true}, err));
     steps_finish(steps, folder);
     return DK_OK;
 }
 
 /* ---- recovering ---- */
+
+static dk_status replay_copies(struct journal journal, const char *folder, struct memory *memory,
+                               dk_error *err)
+{
+    struct fs_path gate;
+    int error = gate_open(folder, &gate);
+    if (error)
+        return error_errno(err, error, folder);
+    const struct copy_store store = {
+        .folder = folder, .memory = memory, .lease = journal.steps.lease, .gate = gate.text};
+    DK_TRY(copies_recover(&store, journal, true, err));
+    steps_finish(&journal.steps, folder);
+    return copy_store_end(&store, err);
+}
 
 static dk_status replay(struct arena *arena, const char *folder, const struct lease *lease,
                         dk_error *err)
@@ -220,9 +239,8 @@ static dk_status replay(struct arena *arena, const char *folder, const struct le
     int error = 0;
     DK_TRY(journal_read(arena, folder, &journal, err));
     journal.steps.lease = lease;
-    const struct copy_store store = {.folder = folder, .memory = arena->memory, .lease = lease};
     if (journal.has_copies)
-        DK_TRY(copies_recover(&store, journal, true, err));
+        return replay_copies(journal, folder, arena->memory, err);
     if (journal.is_committed)
         steps_finish(&journal.steps, folder);
     else
@@ -261,11 +279,14 @@ static dk_status recover_leased(const char *folder, const struct lease *lease, d
 
 /* ---- the lease ---- */
 
+/* Also closes the gates. */
 static int remove_draft(void *self, const struct fs_entry *entry)
 {
     (void)self;
-    if (entry->info.kind == FS_FOLDER)
-        return *entry->relative ? FS_SKIP : 0;
+    if (entry->info.kind == FS_FOLDER) {
+        int error = staging_is_id(entry->relative) ? gate_close(entry->path) : 0;
+        return error || !*entry->relative ? error : FS_SKIP;
+    }
     int error = strchr(entry->relative, '.') ? 0 : fs_remove(entry->path); /* a lease has a dot */
     return error == ENOENT ? 0 : error;
 }
