@@ -238,6 +238,17 @@ def test_staged_files_age_by_the_servers_clock(s3):
     assert s3.names() == [young, "part.0.parquet"]
 
 
+def test_receipts_do_not_age(s3):
+    def age_receipt(request):
+        status, headers, body = request.ask_server()
+        return request.answer(status, headers, re.sub(rb"(receipt-1</Key>.*?<LastModified>)\d{4}", rb"\g<1>2000", body))
+
+    s3.put(receipt := f".cdask-{'0' * 16}/receipt-1", b"")
+    s3.proxy.fault = age_receipt
+    parquet(rows_of(NEW, 1), s3.url, {}, overwrite=True)
+    assert s3.names() == [receipt, "part.0.parquet"]
+
+
 def test_a_driver_does_not_take_a_rivals_journal_for_its_own():
     """The rival comes between the write of the journal and the question for its version."""
     memory, folder = pytest.importorskip("fsspec.implementations.memory"), f"/{uuid.uuid4().hex}"

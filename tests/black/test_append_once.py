@@ -70,9 +70,13 @@ def test_once_after_a_compaction(client, tmp_path):
 
 
 def test_receipts_are_removed_after_a_day(client, tmp_path):
-    run_anew(client, append_parquet(NEW, tmp_path / "out", compute=False))
+    """The day may be a wrong clock's, so an empty file still keeps the append from happening again."""
+    run_anew(client, lazy := append_parquet(NEW, tmp_path / "out", compute=False))
     (run,) = tmp_path.glob(".cdask-*/*")
     assert all(path.name.startswith("receipt") for path in run.iterdir())
     os.utime(run, (time.time() - 25 * 3600,) * 2)
     append_parquet(OLD, tmp_path / "out")
-    assert os.listdir(tmp_path) == ["out"]
+    assert not run.exists() and [path.stat().st_size for path in run.parent.rglob("*") if path.is_file()] == [0]
+    with pytest.raises(OSError, match="an earlier attempt of this append"):
+        run_anew(client, lazy)
+    assert sorted(pd.read_parquet(tmp_path / "out").x) == OLD + NEW

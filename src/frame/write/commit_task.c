@@ -2,8 +2,6 @@
  * worker has died, at any point. */
 #include "frame/write/commit_task.h"
 
-#include <time.h>
-
 #include "io/commit/receipt.h"
 #include "io/commit/unstaged.h"
 #include "io/output.h"
@@ -80,16 +78,6 @@ static bool has_owner(const struct committing *committing)
     return is_owned;
 }
 
-/* A receipt without an owner is removed in time, by a later write. */
-static bool may_have_expired(const struct committing *committing)
-{
-    const struct staging *staging = &committing->staging;
-    int64_t planned_s = committing->job.plan.planned_s;
-    return time(NULL) - planned_s > STAGING_KEPT_SECONDS && !staging->storage &&
-           fs_stat(staging->target.text).mtime_ns / 1000000000 > planned_s &&
-           !has_owner(committing);
-}
-
 static dk_status find_receipt(struct committing *committing, dk_error *err)
 {
     const struct write_plan *plan = &committing->job.plan;
@@ -101,9 +89,7 @@ static dk_status find_receipt(struct committing *committing, dk_error *err)
         if (find_other_run(committing, i, &other))
             DK_TRY(receipt_find(&other, &committing->receipt, err));
     }
-    return !committing->receipt && may_have_expired(committing)
-               ? receipt_unknown_error(plan->target, err)
-               : DK_OK;
+    return DK_OK;
 }
 
 static dk_status plan_commit(struct committing *committing, dk_error *err)

@@ -1,7 +1,5 @@
 #include "frame/write/plan.h"
 
-#include <time.h>
-
 #include "column/levels.h"
 #include "column/nested/type.h"
 #include "frame/expr/logical.h"
@@ -33,7 +31,6 @@
     X(kind, enum write_kind) \
     X(is_numbered, bool) \
     X(npartitions, int32_t) \
-    X(planned_s, int64_t) \
     X(is_unstaged, bool) \
     X(has_hidden_inputs, bool) \
     X(owner_home, uint64_t) \
@@ -187,7 +184,6 @@ dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct ar
     if (!plan->types)
         return error_nomem(err);
     plan->id = id;
-    plan->planned_s = time(NULL);
     plan->npartitions = expression->rows->npartitions;
     plan->nullables = nullables;
     plan->is_numbered = rowset_source(expression->rows)->numbered;

@@ -29,7 +29,6 @@ struct write_plan {
     const char *precisions; /* as of csv_format_with(); NULL: each partition has its own */
     bool is_numbered;       /* the index only counts the rows, and need not be a column */
     int32_t npartitions;
-    int64_t planned_s;      /* since the epoch */
     bool is_unstaged;       /* tasks write to the final names: see io/commit/unstaged.h */
     bool has_hidden_inputs; /* of such a write: see origins_are_hidden() */
     /* Of the process that waits for this write on a cluster (guard.h); NULL, 0: none does. */

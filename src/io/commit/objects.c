@@ -6,6 +6,7 @@
 #include "io/commit/object_nesting.h"
 #include "io/commit/object_run.h"
 #include "io/commit/object_view.h"
+#include "io/commit/receipt.h"
 #include "io/lakehouse/guard.h"
 #include "io/remote/listing.h"
 #include "io/remote/transfers.h"
@@ -284,7 +285,7 @@ static dk_status look_at_target(void *self, size_t i, dk_error *err)
 }
 
 /* The staged files of other writes stay, unless their process must have died. Our own journal tells
- * the server's time. */
+ * the server's time. Receipts stay at any age, as their append may be computed again. */
 static dk_status plan_clearing(struct publishing *publishing, dk_error *err)
 {
     const char *folder = publishing->staging->folder.text;
@@ -296,7 +297,8 @@ static dk_status plan_clearing(struct publishing *publishing, dk_error *err)
         const struct data_file *file = file_at(publishing, i);
         const struct commit_step step = {.kind = STEP_HIDE,
                                          .path = relative_name(publishing, file->path)};
-        bool is_dead = journal && staging_has_expired(file->mtime_ns, journal->mtime_ns);
+        bool is_dead = journal && !receipt_is_name(fs_name(file->path)) &&
+                       staging_has_expired(file->mtime_ns, journal->mtime_ns);
         bool is_own = strcmp(step.path, JOURNAL_NAME) == 0 ||
                       fs_below(publishing->staging->run.text, file->path);
         bool is_staged =

@@ -1,10 +1,12 @@
 #include "io/commit/receipt.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "io/commit/object_run.h"
 
-#define ENDED_NAME RECEIPT_NAME ".ended"
+#define ENDED_NAME   RECEIPT_NAME ".ended"
+#define EXPIRED_NAME "expired"
 
 /* A commit is all or nothing, so one of its files tells whether it has happened. */
 struct witness {
@@ -100,18 +102,39 @@ void receipts_settle(const struct staging *staging)
     (void)fs_walk(staging_in_area(staging, "", &area), settle_run, NULL);
 }
 
-dk_status receipt_find(const struct staging *staging, int64_t *out, dk_error *err)
+static const char *tombstone_of(const char *run, struct fs_path *out)
 {
-    if (staging->storage)
-        return object_run_find_receipt(staging, out, err);
-    return judge_run(staging->run.text, out) ? DK_OK
-                                             : receipt_unknown_error(staging->target.text, err);
+    struct fs_path area;
+    return fs_format(out, "%s/" EXPIRED_NAME "/%s", fs_parent(&area, run), fs_name(run));
 }
 
-dk_status receipt_unknown_error(const char *target, dk_error *err)
+static bool may_exist(const char *path)
 {
+    return fs_stat(path).error != ENOENT;
+}
+
+int receipt_expire(const char *run)
+{
+    struct fs_path path, area;
+    if (!may_exist(fs_join(&path, run, RECEIPT_NAME)) &&
+        !may_exist(fs_join(&path, run, ENDED_NAME)))
+        return 0;
+    int error = fs_make_parents(tombstone_of(run, &path));
+    if (!error)
+        error = fs_put(path.text, "", 0);
+    return error && error != EEXIST ? error : steps_sync_names(fs_parent(&area, run), path.text);
+}
+
+dk_status receipt_find(const struct staging *staging, int64_t *out, dk_error *err)
+{
+    struct fs_path path;
+    if (staging->storage)
+        return object_run_find_receipt(staging, out, err);
+    if (judge_run(staging->run.text, out) &&
+        (*out || !may_exist(tombstone_of(staging->run.text, &path))))
+        return DK_OK;
     return error_set(err, DK_EIO,
                      "%s: an earlier attempt of this append may have added its rows, and other "
                      "writes have followed: look for the rows before you append them again",
-                     target);
+                     staging->target.text);
 }

@@ -21,7 +21,8 @@ void receipts_settle(const struct staging *staging);
 /* The value if a commit of this run has happened, else 0. The staging must be locked.
  * Errors: DK_EIO (that cannot be known any more), and for a URL those of storage_call(). */
 dk_status receipt_find(const struct staging *staging, int64_t *out, dk_error *err) DK_NODISCARD;
-/* The error of an append to `target` of which nobody knows whether it has happened. */
-dk_status receipt_unknown_error(const char *target, dk_error *err);
+/* Before a local run is removed for its age, which proves nothing: if it has a receipt, leaves an
+ * empty file in the area that makes receipt_find() fail from now on. Returns an errno value. */
+int receipt_expire(const char *run);
 
 #endif

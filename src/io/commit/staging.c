@@ -353,7 +353,7 @@ static int remove_if_dead(void *self, const struct fs_entry *entry)
     const struct fs_info info = fs_stat(run.text); /* which changes with each staged file */
     int64_t mtime_ns = (info.kind == FS_NONE ? entry->info : info).mtime_ns;
     bool is_old = staging_has_expired(mtime_ns, *now_ns);
-    if (state == HOLDER_DEAD || (state != HOLDER_ALIVE && is_old))
+    if (state == HOLDER_DEAD || (state != HOLDER_ALIVE && is_old && receipt_expire(run.text) == 0))
         remove_run(run.text);
     return suffix ? 0 : FS_SKIP;
 }
