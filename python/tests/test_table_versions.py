@@ -2,6 +2,7 @@
 # ruff: noqa: F811
 import json
 import os
+import pickle
 import shutil
 import time
 
@@ -116,6 +117,19 @@ def test_a_link_is_the_same_delta_table_and_a_copy_is_another(tmp_path):
         linked.to_delta(tmp_path / "t", "overwrite")
     dd.read_delta(tmp_path / "copy").to_delta(tmp_path / "t", "overwrite")
     assert ids(Delta(tmp_path)) == [1]
+
+
+@pytest.mark.filterwarnings("error:.*an index level")
+def test_a_pickle_knows_whether_its_index_has_values(tmp_path):
+    rows = pd.DataFrame({"id": range(6)})
+    rows.to_parquet(tmp_path / "a.parquet")
+    dd.from_pandas(rows, npartitions=2).to_parquet(tmp_path / "parts")
+    dd.from_pandas(rows, npartitions=2).to_delta(t := tmp_path / "t")
+    for df in (dd.from_pandas(rows, npartitions=2), dd.read_delta(t), dd.read_parquet(tmp_path / "a.parquet"),
+               dd.read_parquet(tmp_path / "parts")):
+        pickle.loads(pickle.dumps(df[df.id % 2 == 1])).to_delta(t, "append")
+    with pytest.warns(UserWarning, match="without a name is not stored"):
+        pickle.loads(pickle.dumps(dd.from_pandas(rows.set_axis([3, 5, 8, 13, 21, 34]), npartitions=2))).to_delta(t, "append")
 
 
 # ---- time travel ----

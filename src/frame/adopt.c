@@ -4,13 +4,15 @@
 #include "frame/expr/expression.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/versions.h"
+#include "frame/expr/row_numbers.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/persisted.h"
 #include "column/logical/types.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
 
-/* What each entry of a description is, in its order. The last two are left out if they are null. */
+/* What each entry of a description is, in its order. The last three are left out if they are null.
+ */
 enum entry {
     IS_FRAME,
     INDEX_TYPE,
@@ -21,11 +23,12 @@ enum entry {
     TYPES,
     PIECES,
     VERSIONS,
+    POSITIONAL,
     NENTRIES
 };
-static const char *const entries[NENTRIES] = {"is_frame", "index_type",   "index_name",
-                                              "numbered", "is_reduced",   "names",
-                                              "types",    "first_pieces", "versions"};
+static const char *const entries[NENTRIES] = {
+    "is_frame", "index_type", "index_name",   "numbered", "is_reduced",
+    "names",    "types",      "first_pieces", "versions", "index_is_positional"};
 
 /* ---- describing ---- */
 
@@ -101,6 +104,8 @@ static dk_status describe(dk_frame frame, dk_value *values)
     values[INDEX_TYPE] = dk_value_int(rows->index_type);
     values[NUMBERED] = dk_value_bool(rows->numbered);
     values[REDUCED] = dk_value_bool(rows->is_reduced);
+    if (index_is_known_positional(frame))
+        values[POSITIONAL] = dk_value_bool(true);
     DK_TRY(text_or_null(frame.dk, rows->index_name, &values[INDEX_NAME]));
     DK_TRY(list_pieces(frame, &values[PIECES]));
     DK_TRY(list_versions(frame, &values[VERSIONS]));
@@ -154,6 +159,7 @@ struct description {
     const dk_value *first_pieces; /* NULL: each result is a partition */
     size_t npartitions;
     const char *versions; /* NULL: none */
+    bool index_is_positional;
 };
 
 static bool read_flag(dk_value map, enum entry entry, bool *out)
@@ -208,6 +214,8 @@ static bool read_description(dk_value map, struct description *out)
     out->rows.index_type = (dk_type)index_type.as.integer;
     out->rows.index_name = name_of(index_name);
     out->versions = name_of(dk_value_find(map, entries[VERSIONS]));
+    dk_value positional = dk_value_find(map, entries[POSITIONAL]);
+    out->index_is_positional = positional.kind == DK_KIND_BOOL && positional.as.boolean;
     return true;
 }
 
@@ -274,7 +282,7 @@ static dk_frame adopt(dk_context *dk, struct description *description, dk_table 
     text_init(&versions, dk->memory);
     if (description->versions)
         text_puts(&versions, description->versions);
-    persisted_set_provenance(description->rows.source, false, versions);
+    persisted_set_provenance(description->rows.source, description->index_is_positional, versions);
     if (versions.failed) {
         source_unref(description->rows.source);
         return frame_nomem(dk);

@@ -31,7 +31,10 @@ def described(lazy):
         return type(lazy), *description_of(lazy), persisted
     is_kept = is_kept and len(futures) == count_results(lazy)
     results = futures if is_kept else values_of(lazy, futures[0].client if futures else "threads")
-    return type(lazy), *description_of(lazy), results
+    description, divisions = description_of(lazy)
+    if not is_kept:  # the files that tell are out of reach afterwards
+        description["index_is_positional"] = _abi.dk_frame_index_is_positional(lazy._frame)
+    return type(lazy), description, divisions, results
 
 
 def count_results(lazy):
