@@ -62,6 +62,7 @@ DK_API dk_frame dk_read_snapshot(dk_context *dk, const dk_snapshot *snapshot);
 /* Lists the distinct `version` of each snapshot that a frame depends on, also through persisted
  * rows. An overwrite of such a table would lose the commits since. Each line ends with a newline.
  * A table in memory can declare such lines in the first row of a string column "cdask.versions".
+ * A delayed call can in a string argument, after a first line with that name.
  *
  * Ownership: free `*out` with dk_text_free().   Errors: the frame's, DK_EINVAL, DK_ENOMEM. */
 DK_API dk_status dk_frame_versions(dk_frame frame, char **out, dk_error *err) DK_NODISCARD;

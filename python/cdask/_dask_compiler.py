@@ -6,6 +6,7 @@ from typing import Any
 
 from ._dask_api import CALLS, EXECUTE_SUBGRAPH, Alias, DataNode, GraphNode, TaskRef
 from ._dask_programs import Program, Step, call_node
+from ._table_versions import Versioned
 
 Compiled = tuple[Program, tuple[Any, ...]]  # with its constants
 LAZY = (GraphNode, TaskRef)
@@ -27,9 +28,11 @@ class Compiler:
     def __init__(self) -> None:
         self.programs: dict[Any, Program] = {}  # they keep the functions alive, whose ids are in the keys
         self.subgraphs: dict[Any, tuple[Compiled, Any]] = {}  # the tasks of a blockwise layer have the same
+        self.versions: set[str] = set()  # that the constants of the last task carry
 
     def compile(self, task: Any, keys: Sequence[Any]) -> Compiled:
         """The results of `keys` are the program's inputs."""
+        self.versions.clear()
         draft = Draft(self, keys)
         return draft.finish(draft.operand(task))
 
@@ -67,6 +70,8 @@ class Draft:
         self.constants: list[Any] = []
 
     def constant(self, value: Any) -> int:
+        if type(value) is Versioned:
+            self.compiler.versions.add(value.versions)
         self.constants.append(value)
         return -len(self.constants)
 

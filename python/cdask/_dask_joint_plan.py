@@ -9,7 +9,7 @@ from typing import Any
 
 from . import _abi, _context, _errors
 from ._schema import frame_description
-from ._to_dask import DaskGraph, ExternalGet
+from ._to_dask import DaskGraph, ExternalGet, mark_versions
 
 
 def first_pieces_of(kept: Any) -> list[int] | None:
@@ -53,11 +53,13 @@ def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:
         graph, parts, start = found.pop(), [], 0
         if len(frames) == 1:
             graph.first_pieces = first_pieces_of(kept[0])
+            mark_versions(map(graph.tasks.get, graph.keys), frames[0])
             return [graph]
-        for one in kept:
+        for frame, one in zip(frames, kept, strict=True):
             first_pieces = first_pieces_of(one)
             count = first_pieces[-1] if first_pieces else _abi.dk_frame_npartitions(one)
             parts.append(culled(graph, graph.keys[start:start + count], first_pieces))
+            mark_versions(map(graph.tasks.get, parts[-1].keys), frame)
             start += count
         return parts
     finally:

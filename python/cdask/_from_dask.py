@@ -31,6 +31,7 @@ from ._dask_shuffles import task_shuffles
 from ._kept_futures import kept_futures
 from ._known_call import exported
 from ._lifetime import Lazy
+from ._table_versions import DECLARATION
 from ._to_dask import KEPT, FutureRef
 
 TOKEN = re.compile(r"[0-9a-f]{32}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -44,6 +45,15 @@ class Node(_tasks.Call):
 
     def run(self, results: Sequence[Any]) -> Any:
         return self.function(self.args, *results)
+
+
+class DeclaringNode(Node):
+    """One whose last argument is for the library: the versions of the tables that it reads."""
+
+    __slots__ = ()
+
+    def run(self, results: Sequence[Any]) -> Any:
+        return super().run(results[:-1])
 
 
 class Result(Lazy):
@@ -160,8 +170,12 @@ class Converter:
         if type(task).__name__ == "P2PBarrierTask":
             raise NotImplementedError("cdask does not run Dask's P2P shuffles: compute the collection with Dask's client, or "
                                       "build it with method='tasks'")
-        values = (_abi.dk_value * (len(keys) + 1))(_values.object_value(Node(*self.compiler.compile(task, keys))),
-                                                   *[_abi.dk_lazy(one._handle.frame) for one in inputs])
+        compiled, versions = self.compiler.compile(task, keys), self.compiler.versions
+        arguments = [_values.object_value((DeclaringNode if versions else Node)(*compiled)),
+                     *[_abi.dk_lazy(one._handle.frame) for one in inputs]]
+        if versions:
+            arguments.append(_values.plain(DECLARATION + "".join(sorted(versions))))
+        values = (_abi.dk_value * len(arguments))(*arguments)
         asked = self.annotated(key) if self.annotations else None
         made = Result(_abi.dk_delayed_annotated(_context.current(), function_for(name_of(key)), values, len(values),
                                                 asked and asked.filled))

@@ -46,6 +46,31 @@ def test_an_overwrite_conflicts_with_commits_since_its_read(table):
     assert ids(table) == [5]
 
 
+def through_dask(df):
+    dask = pytest.importorskip("dask")
+    lists = df.to_bag().filter(bool).map(list).to_delayed()
+    return [dd.from_delayed(parts, meta=df._meta) for parts in (
+        df.to_dask().query("id > 0").repartition(npartitions=1).to_delayed(),
+        df.to_bag(format="dict").map(dict).to_dataframe(meta=df._meta).to_delayed(),
+        [cdask.delayed(pd.DataFrame)(part, columns=list(df.columns)) for part in lists],
+        [dask.delayed(pd.DataFrame.copy)(part) for part in df.to_delayed()],
+    )] + [numbers(1, 2).merge(df.to_dask()), dd.from_dask_array(df[["id"]].to_dask_array() + 0, ["id"]).assign(k="a")]
+
+
+def test_rows_remember_their_read_in_dasks_collections(table):
+    table.write(numbers(1, 2), "append")
+    derived = through_dask(table.read())
+    for rows in derived:
+        table.write(rows, "overwrite")
+        assert ids(table) == [1, 2]
+    table.write(numbers(3), "append")
+    for rows in derived:
+        with pytest.raises(RuntimeError, match=STALE):
+            table.write(rows, "overwrite")
+    table.write(through_dask(table.read())[0], "overwrite")
+    assert ids(table) == [1, 2, 3]
+
+
 def test_one_read_may_overwrite_again_but_its_rival_may_not(table):
     table.write(numbers(1, 2, 3), "append")
     df = table.read()
@@ -76,7 +101,7 @@ def test_rows_on_a_cluster_remember_their_read(tmp_path):
     df = dd.read_delta(tmp_path)
     numbers(2).to_delta(tmp_path, "append")
     with pytest.importorskip("distributed").Client(n_workers=1, processes=False, dashboard_address=None) as client:
-        for rows in (df.persist(), client.persist(df), dd.from_delayed(df.persist().to_delayed())):
+        for rows in (df.persist(), client.persist(df), dd.from_delayed(df.persist().to_delayed()), *through_dask(df.persist())):
             with pytest.raises(RuntimeError, match=STALE):
                 rows.to_delta(tmp_path, "overwrite")
 

@@ -61,6 +61,14 @@ static void add_source(struct text *out, const struct source *source)
     }
 }
 
+static void add_argument(struct text *out, dk_value argument)
+{
+    size_t nbytes = 0, nhead = strlen(DECLARED_VERSIONS "\n");
+    const char *lines = argument.kind == DK_KIND_TEXT ? dk_value_data(argument, &nbytes) : NULL;
+    if (lines && nbytes > nhead && memcmp(lines, DECLARED_VERSIONS "\n", nhead) == 0)
+        add_lines(out, lines + nhead, nbytes - nhead);
+}
+
 /* ---- the DAG, with its columns: a scalar of other rows is reached only through these ---- */
 
 struct walk {
@@ -88,6 +96,8 @@ static dk_status reach(struct walk *walk, dk_status (*expand)(struct walk *, con
 
 static dk_status reach_arguments(struct walk *walk, const struct call *call)
 {
+    for (size_t i = 0; call && i < call->nargs; i++)
+        add_argument(walk->out, call->args[i]);
     for (size_t i = 0; call && i < call->nlazy; i++)
         DK_TRY(reach(walk, expand_frame, call->lazy[i]));
     return DK_OK;

@@ -42,7 +42,7 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     from dask.highlevelgraph import HighLevelGraph
 
     from ..._dask_api import TaskRef
-    from ..._to_dask import entered
+    from ..._to_dask import entered, mark_versions
     keys, count = rows.__dask_keys__(), rows.npartitions
     # A large partition has a key for each piece.
     firsts = rows._dask_graph().first_pieces or ([0, len(keys)] if count == 1 else range(len(keys) + 1))
@@ -50,6 +50,7 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
     tasks = [entered((name, i, *tail), "convert", schema, convert, *map(TaskRef, keys[first:end]))
              for i, first, end in zip(range(count), firsts[:-1], firsts[1:], strict=True)]
+    mark_versions(tasks, rows._frame)
     graph = rows.__dask_graph__()
     layers = {**graph.layers, name: {task.key: task for task in tasks}}
     return HighLevelGraph(layers, {**graph.dependencies, name: set(rows.__dask_layers__())}), name

@@ -4,7 +4,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from .... import _abi, _errors
+from ...._table_versions import versions_of
 
 # The ids of the overwrites that this process has made from a read. None: it has read that version more than once. Equal reads
 # are one expression, so an overwrite from one cannot be told from that of a rival.
@@ -22,7 +22,7 @@ def note_read(table_key: str, version: int | None) -> bytes:
 def note_overwrite(rows: Any, table_key: str, write_id: str) -> dict[Any, set[str]]:
     """By each version of the table that the rows depend on, the overwrites from that same read, which may be replaced."""
     found = {}
-    for key, version in map(json.loads, _errors.text(_abi.dk_frame_versions, rows._frame).splitlines()):
+    for key, version in map(json.loads, versions_of(rows._frame).splitlines()):
         if key == table_key:
             own = _overwrites.get((key, version))
             found[version] = set() if own is None else own
