@@ -132,6 +132,23 @@ def test_time_travel_restores_an_old_version(table):
     assert ids(table) == [1]
 
 
+def test_a_delta_table_restores_only_a_version_that_was_asked_for(tmp_path):
+    table = Delta(tmp_path)
+    table.write(numbers(1), "append")
+    outdated, loaded, updated = (deltalake.DeltaTable(table.folder, version) for version in (None, None, 0))
+    table.write(numbers(2), "append")
+    updated.update_incremental()
+    loaded.load_as_version(0)
+    early = dd.read_delta(loaded)
+    table.write(numbers(3), "append")
+    for rows in (dd.read_delta(outdated), dd.read_delta(updated), early):
+        with pytest.raises(RuntimeError, match=STALE):
+            table.write(rows, "overwrite")
+    for chosen in (loaded, deltalake.DeltaTable(table.folder, 1), deltalake.DeltaTable(table.folder, version=2)):
+        table.write(dd.read_delta(chosen), "overwrite")
+        assert ids(table) == [1, 2, 3][:chosen.version() + 1]
+
+
 def test_a_link_is_the_same_delta_table_and_a_copy_is_another(tmp_path):
     numbers(1).to_delta(tmp_path / "t")
     shutil.copytree(tmp_path / "t", tmp_path / "copy")

@@ -18,6 +18,7 @@ from ._formats._parquet_writing import to_parquet
 from ._formats._recovery import recover
 from ._formats._sql import read_sql, read_sql_query, read_sql_table
 from ._formats._sql_writing import to_sql
+from ._formats._tables import _delta_time_travel
 from ._formats._tables._delta import read_delta, read_deltalake
 from ._formats._tables._iceberg import read_iceberg
 from ._formats._tables._methods import to_delta, to_deltalake, to_iceberg
@@ -43,6 +44,7 @@ from .utils import assert_eq
 _for_dask.accept_as_operands()
 _redact.guard_readers_and_writers(globals(), DataFrame, Series)
 _hvplot.add_accessor_on_import()
+_delta_time_travel.note_chosen_versions()
 
 
 def __narwhals_namespace__(version):

@@ -13,6 +13,7 @@ from .._filters import columns_of, groups_of, mask_of
 from ._access import imported, local_path, placed
 from ._delta_history import ExpiredVersionError, History
 from ._delta_log import Address, Files, Layout
+from ._delta_time_travel import has_chosen_version
 from ._reads import note_read
 from ._snapshots import Snapshot, chosen_columns, finished, milliseconds_of
 
@@ -98,7 +99,7 @@ def table_at(address: Address, given: Any, version: int | None, moment: Any) -> 
     if version is not None and (isinstance(version, bool) or not isinstance(version, (int, np.integer)) or version < 0):
         raise ValueError(f"{address.call}(version={version!r}): expected a number from 0; for a time, pass datetime=")
     if version is None and moment is None and isinstance(given, imported(address.call, "deltalake").DeltaTable):
-        return given, given.version()
+        return given, max([given.version(), *(History(address).file_times if has_chosen_version(given) else ())])
     table = address.open(None if version is None else int(version))
     if table is None and version is not None and address.open() is not None:
         raise ExpiredVersionError(f"{address.call}: the log of {address.name} no longer has version {version}: read a later one")
@@ -169,7 +170,7 @@ def read_delta(path: Any, version: int | None = None, columns: Sequence[str] | N
     layout = Layout.of(address, table)
     names = chosen_columns(address.call, address.name, list(layout.columns), wanted, columns_of(groups))
     snapshot = snapshot_of(address, table, layout, names)
-    snapshot.version = note_read(address.key_of(table), newest)
+    snapshot.version = note_read(address.key_of(table), newest, table.version() if table is path and table.version() < newest else None)
     rows = snapshot.read(blocksize, wide_times)
     return finished(address.call, rows[mask_of(rows, groups)] if groups else rows, wanted, dtype_backend)  # type: ignore[no-any-return]
 

@@ -19,7 +19,7 @@ from ._delta_constraints import GENERATED, Constraints, constraints_of
 from ._delta_filters import Keys, partition_test
 from ._delta_history import History
 from ._delta_log import COLUMN_ID, PRIMITIVES, Address, Files, Layout
-from ._reads import note_overwrite
+from ._reads import note_overwrite, restored_versions
 from ._snapshots import Snapshot, identity
 
 MODES = ("error", "append", "overwrite", "overwrite_partitions", "ignore")
@@ -107,6 +107,7 @@ class DeltaWrite:
                                  "leave partition_by out, or write a new table")
             if self.replaces:
                 self.reads = note_overwrite(rows, self.address.key_of(self.table), self.write_id)
+                self.check_restorable(rows)
             if overwrite_schema:
                 self.layout = self.changed_layout(rows, schema)
         for name in self.layout.partition_by:
@@ -122,6 +123,12 @@ class DeltaWrite:
             self.check_reads()
             self.check_removable()
         self.constraints = Constraints(self.layout)
+
+    def check_restorable(self, rows: Any) -> None:
+        """As in Delta's RESTORE, the log must still have the version.   Errors: RuntimeError."""
+        for version in restored_versions(rows, self.address.key_of(self.table)):
+            if self.address.open(version) is None:
+                raise stale_read_error(self, "read_delta(path, version=...)")
 
     def check_reads(self) -> None:
         """Looks for conflicts between a read of the table and the start of the write.   Errors: RuntimeError."""
