@@ -3,7 +3,6 @@
 import contextlib
 import io
 import itertools
-import os
 import re
 import threading
 import uuid
@@ -131,20 +130,21 @@ def test_a_journal_that_is_old_by_the_servers_clock_is_not_waited_for(s3):
     assert not s3.names()
 
 
-def test_a_journal_that_is_old_by_a_drivers_clock_is_not_waited_for(s3, tmp_path):
-    local, looks = pytest.importorskip("fsspec.implementations.local"), itertools.count()
+def test_a_journal_that_is_old_by_a_drivers_clock_is_not_waited_for(s3):
     interrupt(s3, is_copy, lambda: csv(rows_of(NEW, 1), s3.url, IN_TURN))
-    (tmp_path / JOURNAL).write_bytes(left := of_another_machine(s3.get(JOURNAL)))
-    os.utime(tmp_path / JOURNAL, (10**9, 10**9))
+    left, folder, looks = of_another_machine(s3.get(JOURNAL)), f"/{uuid.uuid4().hex}", itertools.count()
 
-    class Watched(pytest.importorskip("fsspec.implementations.dirfs").DirFileSystem):
+    class Aged(pytest.importorskip("fsspec.implementations.memory").MemoryFileSystem):
         def info(self, path, **options):
-            if path.endswith(JOURNAL) and self.exists(path) and self.cat_file(path) == left:
-                assert next(looks) < 20
-            return super().info(path, **options)
+            info = super().info(path, **options)
+            if not path.endswith(JOURNAL) or self.cat_file(path) != left:
+                return info
+            assert next(looks) < 20
+            return info | {"mtime": 10**9}
 
-    parquet(rows_of(NEW, 1), tmp_path.name, None, filesystem=Watched(str(tmp_path.parent), local.LocalFileSystem()))
-    assert next(looks) and os.listdir(tmp_path) == ["part.0.parquet"]
+    Aged().pipe_file(f"{folder}/{JOURNAL}", left)
+    parquet(rows_of(NEW, 1), folder, None, filesystem=Aged())
+    assert next(looks) and Aged().find(folder) == [f"{folder}/part.0.parquet"]
 
 
 def test_a_late_look_finds_the_next_writers_file(s3):
@@ -289,11 +289,19 @@ def test_nothing_is_emptied_where_a_late_copy_would_publish_it(s3):
     assert read(s3.url, "csv") == OLD
 
 
-def without_deletes_and_source_conditions(request):
-    if request.command == "DELETE":
-        return request.refuse(403, "AccessDenied")
-    del request.headers[SOURCE_CONDITION]
-    return False
+def without_deletes(request):
+    return request.command == "DELETE" and request.refuse(403, "AccessDenied")
+
+
+def test_rows_are_stored_once_where_conditions_on_sources_are_ignored(s3):
+    def copy(request):
+        source, name = (path.partition(f"{s3.prefix}/")[2] for path in (request.headers["x-amz-copy-source"], request.path))
+        s3.put(name, s3.get(source))
+        return request.answer(200, {}, b"<CopyObjectResult></CopyObjectResult>")
+
+    with without_rights(s3, gets=True, also=lambda request: SOURCE_CONDITION in request.headers and copy(request)):
+        csv(rows_of(OLD), s3.url, {})
+    assert [name for name in s3.names() if s3.get(name)] == ["day-0.csv", "day-1.csv"]
 
 
 @pytest.mark.parametrize("later", [lambda _: False, refuse], ids=["repeated", "withdrawn"])
@@ -302,7 +310,7 @@ def test_only_the_source_of_an_unanswered_copy_keeps_its_bytes(s3, later):
 
     def time_out_once(request):
         if not copies_to("day-0.csv")(request):
-            return without_deletes_and_source_conditions(request)
+            return without_deletes(request)
         sources.append(request.headers["x-amz-copy-source"])
         return request.refuse(504, "GatewayTimeout") if len(sources) == 1 else later(request)
 
@@ -317,7 +325,7 @@ def test_nothing_is_emptied_after_a_takeover(s3):
     """The writer cannot know whether its rival's copies have all arrived."""
     csv(rows_of(OLD), s3.url, {})
     error = overtaken(s3, is_copy, lambda options: csv(rows_of(NEW), s3.url, options), lambda: dd.recover(s3.url),
-                      without_deletes_and_source_conditions)
+                      without_deletes)
     staged = list(filter(re.compile(r"/[0-9a-f]{16}$").search, s3.names()))
     assert isinstance(error, OSError) and len(staged) == 2 and all(map(s3.get, staged)) and read(s3.url, "csv") == NEW
 

@@ -2,6 +2,7 @@
 import contextlib
 import itertools
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -94,9 +95,9 @@ def test_faults_without_rename(writers, tmp_path, format, mode, action):
     assert scene.old in seen and (None in seen) == (action == KILL)
 
 
-def stalls(writer, scene, lacks):
-    """Yields the process of a write that is stopped before its first operation, its second, and so on."""
-    for at in itertools.count(1):
+def stalls(writer, scene, lacks, numbers=None):
+    """Yields the process of a write that is stopped before its first operation, its second, and so on, or those of `numbers`."""
+    for at in numbers or itertools.count(1):
         scene.reset()
         writer.arm(scene.root, at, STALL, lacks)
         writer.begin(scene.format, scene.mode, scene.out)
@@ -154,19 +155,36 @@ def test_writer_that_is_taken_for_dead(writers, tmp_path, format, mode, lacks):
     assert ends == {"done", "OSError"}
 
 
-@pytest.mark.parametrize("format, mode", [("parquet", "append"), ("parquet", "overwrite"), ("one csv", "append")])
-def test_writer_that_is_taken_for_dead_without_rename(writers, tmp_path, format, mode):
-    """Whenever its journal, a removal or a copy arrives, the folder stays readable and has the rows of the other writer."""
-    (first, second), scene = writers, Scene(tmp_path, format, mode)
+def test_append_that_is_taken_for_dead_without_rename(writers, tmp_path):
+    """Whenever its journal arrives, the folder stays readable and has the rows of the other writer."""
+    (first, second), scene = writers, Scene(tmp_path, "parquet", "append")
     for process in stalls(first, scene, MOUNTPOINT):
         for lease in scene.root.rglob("*.lease"):
             os.utime(lease, (time.time() - 60,) * 2)
         second.arm(scene.root, 0, lacks=MOUNTPOINT)
-        second.begin(format, mode, scene.out, OTHERS[0])
+        second.begin("parquet", "append", scene.out, OTHERS[0])
         assert second.end() == "done"
         os.kill(process, signal.SIGCONT)
         allowed = outcomes(scene, True) + outcomes(scene, first.end() == "done")
         assert scene.rows(("cdask",)) in allowed, (first.control.at, first.control.log)
+
+
+def test_late_removal_without_rename(writers, tmp_path):
+    """The writer stalls after it has checked its lease, and the next one's files get the names that it removes."""
+    (first, second), scene = writers, Scene(tmp_path, "parquet", "overwrite")
+    scene.reset()
+    first.arm(scene.root, 0, lacks=MOUNTPOINT)
+    assert first.write("parquet", "overwrite", scene.out) == "done"
+    removals = re.search(rb"u{2,}(?=m*c)", first.control.log)  # of the old files, before the new ones are created
+    for process in stalls(first, scene, MOUNTPOINT, range(removals.start() + 1, removals.end() + 1)):
+        assert Path(scene.out, ".cdask-commit").exists(), first.control.log
+        for lease in scene.root.rglob("*.lease"):
+            os.utime(lease, (time.time() - 60,) * 2)
+        second.arm(scene.root, 0, lacks=MOUNTPOINT)
+        second.begin("parquet", "overwrite", scene.out, OTHERS[0])
+        assert second.end() == "done"
+        os.kill(process, signal.SIGCONT)
+        assert first.end() == "OSError" and scene.rows(("cdask",)) == OTHERS
 
 
 def test_many_appends_without_locks(writers, tmp_path):
