@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import copy
 import ctypes
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from . import _abi, _context, _errors
+from ._dask_api import Task
 from ._schema import frame_description
-from ._to_dask import DaskGraph, ExternalGet, mark_versions
+from ._table_versions import Versioned, versions_of
+from ._to_dask import DaskGraph, ExternalGet
 
 
 def first_pieces_of(kept: Any) -> list[int] | None:
@@ -30,6 +32,17 @@ def culled(graph: DaskGraph, keys: list[Any], first_pieces: list[int] | None = N
     part = copy.copy(graph)
     part.tasks, part.keys, part.first_pieces = tasks, keys, first_pieces
     return part
+
+
+def mark_versions(tasks: Iterable[Any], frame: Any) -> None:
+    """Notes in new tasks of entered(), which give the results of `frame`, the tables that it reads. Futures cannot be marked."""
+    versions = versions_of(frame)
+    for task in tasks:
+        if versions and isinstance(task, Task):
+            entry, build, verb, *arguments = task.args
+            marked = Versioned(verb)
+            marked.versions = getattr(verb, "versions", "") + versions
+            task.args = (entry, build, marked, *arguments)
 
 
 def joint_graphs(frames: Sequence[Any], client: Any) -> list[DaskGraph]:

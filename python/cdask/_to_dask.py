@@ -11,7 +11,7 @@ import math
 import os
 import uuid
 import weakref
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 import toolz
@@ -26,7 +26,6 @@ from ._dask_worker import BUILD
 from ._kept_futures import future_of_value
 from ._known_call import note_export
 from ._native_value import NativeValue
-from ._table_versions import Versioned, versions_of
 
 KEPT = "cluster.result"  # the function of tasks that stand for persisted results
 PICK = "frame.concat"  # with two arguments it takes one table out of the result of a pass
@@ -41,17 +40,6 @@ def entered(key: Any, verb: str, *arguments: Any, is_scan: bool = False) -> Task
     """A task that calls a function of _dask_worker. Dask queues scans for any free worker; else they would all follow their
     hash table to one."""
     return Task(key, toolz.apply, ENTRY, BUILD, verb, *arguments, _data_producer=is_scan)
-
-
-def mark_versions(tasks: Iterable[Any], frame: Any) -> None:
-    """Notes in new tasks of entered(), which give the results of `frame`, the tables that it reads. Futures cannot be marked."""
-    versions = versions_of(frame)
-    for task in tasks:
-        if versions and isinstance(task, Task):
-            entry, build, verb, *arguments = task.args
-            marked = Versioned(verb)
-            marked.versions = getattr(verb, "versions", "") + versions
-            task.args = (entry, build, marked, *arguments)
 
 
 def finisher(description: bytes) -> Callable[[Any], Any]:

@@ -96,8 +96,10 @@ static dk_status reach(struct walk *walk, dk_status (*expand)(struct walk *, con
 
 static dk_status reach_arguments(struct walk *walk, const struct call *call)
 {
-    for (size_t i = 0; call && i < call->nargs; i++)
+    for (size_t i = 0; call && i < call->nargs; i++) {
         add_argument(walk->out, call->args[i]);
+        DK_TRY(reach(walk, expand_frame, value_lazy(call->args[i]))); /* a list of delayed calls */
+    }
     for (size_t i = 0; call && i < call->nlazy; i++)
         DK_TRY(reach(walk, expand_frame, call->lazy[i]));
     return DK_OK;

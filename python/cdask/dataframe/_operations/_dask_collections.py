@@ -42,7 +42,8 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     from dask.highlevelgraph import HighLevelGraph
 
     from ..._dask_api import TaskRef
-    from ..._to_dask import entered, mark_versions
+    from ..._dask_joint_plan import mark_versions
+    from ..._to_dask import entered
     keys, count = rows.__dask_keys__(), rows.npartitions
     # A large partition has a key for each piece.
     firsts = rows._dask_graph().first_pieces or ([0, len(keys)] if count == 1 else range(len(keys) + 1))
