@@ -40,7 +40,7 @@ def mark_versions(tasks: Iterable[Any], frame: Any) -> None:
     for task in tasks:
         if versions and isinstance(task, Task):
             entry, build, verb, *arguments = task.args
-            marked = Versioned(verb)
+            marked, Versioned.is_in_use = Versioned(verb), True
             marked.versions = getattr(verb, "versions", "") + versions
             task.args = (entry, build, marked, *arguments)
 

@@ -16,6 +16,7 @@ class Versioned(str):
     """An argument of a task that carries them. Dask's optimizers rename and fuse tasks, but keep their arguments. Its pickle is
     the plain string, as a scheduler may not have cdask."""
 
+    is_in_use = False  # until then, no graph is worth searching
     versions: str
 
     def __reduce__(self) -> Any:

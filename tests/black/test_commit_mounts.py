@@ -175,7 +175,7 @@ def test_late_removal_without_rename(writers, tmp_path):
     scene.reset()
     first.arm(scene.root, 0, lacks=MOUNTPOINT)
     assert first.write("parquet", "overwrite", scene.out) == "done"
-    removals = re.search(rb"u{2,}(?=m*c)", first.control.log)  # of the old files, before the new ones are created
+    removals = re.search(rb"(?<=s)u{2,}(?=m*c)", first.control.log)  # of the old files, before the new ones are created
     for process in stalls(first, scene, MOUNTPOINT, range(removals.start() + 1, removals.end() + 1)):
         assert Path(scene.out, ".cdask-commit").exists(), first.control.log
         for lease in scene.root.rglob("*.lease"):

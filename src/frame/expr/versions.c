@@ -5,6 +5,7 @@
 #include <cdask/snapshot.h>
 
 #include "column/kernels/strings/words.h"
+#include "frame/expr/build.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
 #include "frame/optimize/node_map.h"

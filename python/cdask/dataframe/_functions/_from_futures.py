@@ -10,7 +10,7 @@ import pandas as pd
 from ... import _abi, _compute, _context, _pickling, _tasks, _values
 from ..._dask_protocol import default_dask_client, is_dask_collection
 from ..._schema import Schema
-from ..._table_versions import versions_of
+from ..._table_versions import Versioned, versions_of
 from ...delayed import Delayed, as_lazy, delayed, is_lazy
 from .._calls._from_memory import from_pandas
 
@@ -44,19 +44,22 @@ def are_on_cluster(items: Sequence[Any]) -> bool:
 
 def versions_behind(calls: Sequence[tuple]) -> str:
     """Those of the tables that the first arguments read (cdask/snapshot.h)."""
-    items = [call[0] for call in calls if isinstance(call[0], Delayed) or is_dask_collection(call[0])]
+    items: list[Any] = [call[0] for call in calls if isinstance(call[0], Delayed)]
+    if Versioned.is_in_use:
+        from ..._from_dask import arguments_of
+        items += arguments_of([call[0] for call in calls if is_dask_collection(call[0])])
     if not items:
         return ""
     together = delayed(len)(items)  # so that shared calls are searched once
     return versions_of(together._frame)
 
 
-def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: str, enforces_meta: bool) -> Any:
+def from_futures(function: Callable, calls: Sequence[tuple], meta: Any, label: str, versions: str, enforces_meta: bool) -> Any:
     """A partition for each of `calls`, the arguments of `function`, of which the first is lazy. They start now."""
     started = _compute.persist([call_of(function, *call, label=label) for call in calls])
     futures = [_compute.futures_behind([one])[0] for one in started]
     schema = Schema(from_pandas(pd.Series([0], dtype=np.uint8)), has_divisions=False)
-    schema.description["versions"] = versions_behind(calls) or None
+    schema.description["versions"] = versions or None
     values = [one._kept_value() if hasattr(one, "_kept_value") else _values.object_value(one) for one in futures]
     try:
         data = schema.of(values)

@@ -151,12 +151,12 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 
 def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str, enforces_meta: bool = True) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
+    versions = versions_behind(calls)
     if are_on_cluster([call[0] for call in calls]):
-        made = from_futures(func, calls, meta, label, enforces_meta)
+        made = from_futures(func, calls, meta, label, versions, enforces_meta)
     elif (made := from_delayed_calls(func, calls, meta, label, enforces_meta)) is None:
         if any(isinstance(item, Delayed) and _abi.dk_frame_has_effects(item._frame) for item, *_ in calls):
             label = f"cdask.commit-{label}"  # the library cannot look into a Portable
-        versions = versions_behind(calls)
         calls = [(Portable(item) if isinstance(item, Delayed) else item, *others) for item, *others in calls]
         return from_calls(Made(func, calls, (), {}, label), meta, divisions, versions=versions, enforces_meta=enforces_meta)
     return made if divisions is None or None in divisions else divided(made, divisions)
