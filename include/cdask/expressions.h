@@ -1,7 +1,7 @@
 /* Everyday filters and derived columns: missing values, membership, and expressions in strings.
  * All build ordinary column expressions, so a scan reads only the columns that they name.
  *
- * Regular expressions and replace() are functions of dk_call(): see docs/expressions.md.
+ * Regular expressions and replace() are functions of dk_call(): see docs/reference/expressions.md.
  *
  * Thread: any, for all functions here.
  * Source of names and semantics: pandas. */
@@ -48,7 +48,7 @@ typedef struct dk_variable {
 
 /* The rows of `frame` in which `condition` is true, as in
  * `dk_query(df, "0 < price <= 10 and `first name` in ['Ann', 'Bo']", NULL, 0)`.
- * docs/expressions.md has the syntax.
+ * docs/reference/expressions.md has the syntax.
  * Ownership: borrows `condition` and `variables` until return.
  * Errors (carried): DK_EPARSE (the message has the position), DK_ECOLUMN, DK_EKEY (a variable is
  * not defined), DK_ETYPE, DK_ENOTSUP, DK_EINVAL.   Source: pandas DataFrame.query. */

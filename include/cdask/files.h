@@ -6,8 +6,8 @@
  * ".gz", ".zst" or ".zip".
  *
  * Every write is staged and then committed, so that a failure or a crash leaves the old rows or the
- * new ones: docs/writing.md has the protocol. Links are followed, a replaced file keeps its
- * permissions, and pipes and devices are written directly. */
+ * new ones: docs/reference/writing.md has the protocol. Links are followed, a replaced file keeps
+ * its permissions, and pipes and devices are written directly. */
 #ifndef CDASK_FILES_H
 #define CDASK_FILES_H
 

@@ -67,9 +67,9 @@ DK_API dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_optio
 
 /* Reads Parquet files. `paths` are files, globs and folders. Their files are read in natural order
  * of their names (2 before 10). Only the footers are read now, which give names, types and
- * partitions. Hive folders such as `year=2024` are columns (docs/datasets.md). The index is the one
- * that pandas or Dask recorded in the files. cdask/nested.h has the functions for columns
- * of lists, structs and maps.
+ * partitions. Hive folders such as `year=2024` are columns (docs/reference/datasets.md). The index
+ * is the one that pandas or Dask recorded in the files. cdask/nested.h has the functions for
+ * columns of lists, structs and maps.
  * Errors (carried): DK_ENOFILE, DK_EIO, DK_EPARSE, DK_ECOLUMN (columns, index, categories),
  * DK_EINVAL, DK_ENOTSUP.
  * Source: dask.dataframe.read_parquet. */
@@ -86,7 +86,7 @@ DK_API dk_frame dk_read_arrow(dk_context *dk, dk_names paths, const dk_arrow_opt
 
 /* Calls `found` with the absolute path of each file that `paths` match, in the order in which the
  * readers read them. With `extensions` the rules are those of dk_read_parquet(), and without them
- * those of dk_read_csv_list(), which takes no folders. docs/datasets.md has both.
+ * those of dk_read_csv_list(), which takes no folders. docs/reference/datasets.md has both.
  * Errors: DK_ENOFILE, DK_EIO, DK_ENOTSUP (a URL), DK_EINVAL, DK_ENOMEM. */
 DK_API dk_status dk_list_files(dk_context *dk, dk_names paths, dk_names extensions,
                                void (*found)(void *self, const char *path), void *self,
@@ -431,8 +431,8 @@ DK_API dk_status dk_explain(const dk_frame *frames, size_t nframes, char **out,
                             dk_error *err) DK_NODISCARD;
 
 /* Disables the given optimizer rules for all later computations of `dk`, and enables all others.
- * Results do not depend on it. `rules` has their names (docs/optimizer.md), separated by commas, or
- * is "all"; NULL or "" enables all.
+ * Results do not depend on it. `rules` has their names (docs/reference/optimizer.md), separated by
+ * commas, or is "all"; NULL or "" enables all.
  * Thread: any.
  * Errors: DK_EINVAL (an unknown name; `err` lists the known ones). */
 DK_API dk_status dk_disable_optimizer_rules(dk_context *dk, const char *rules,
@@ -553,13 +553,11 @@ DK_API dk_status dk_frame_graph(const dk_frame *frames, size_t nframes, dk_graph
 /* Returns a lazy frame that, when computed, writes each partition as a Parquet file into `folder`,
  * which is created if needed. The result has one partition with a row for each file: its `path` and
  * its number of `rows`. One commit publishes all files (see <cdask/files.h>). Unless `options` say
- * append or overwrite, they replace files of the same names, and others stay. A cluster may write a
- * partition as several files, which are replaced together (docs/writing.md). The index, and types
+ * append or overwrite, they replace files of the same names, and others stay. The index, and types
  * that Parquet lacks, are recorded in the metadata, so that pandas and cdask restore them. Errors
  * (carried, or when it is computed): DK_EINVAL (for example, the files to append to have another
  * schema, or files that `frame` reads would stay beside the new ones and duplicate its rows),
- * DK_ETYPE, DK_EIO, DK_ENOFILE.
- * Source: dask.dataframe to_parquet. */
+ * DK_ETYPE, DK_EIO, DK_ENOFILE. Source: dask.dataframe to_parquet. */
 DK_API dk_frame dk_to_parquet(dk_frame frame, const char *folder,
                               const dk_to_parquet_options *options);
 /* Writes a table as one Parquet file.   Errors: DK_EIO, DK_ENOFILE (with the path), DK_EINVAL,

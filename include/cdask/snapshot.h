@@ -1,5 +1,5 @@
 /* The rows of table formats such as Delta Lake and Iceberg. The caller reads the table's log and
- * commits to it; the library reads and writes the Parquet files (docs/tables.md).
+ * commits to it; the library reads and writes the Parquet files (docs/reference/tables.md).
  *
  * Thread: any, for all functions here. */
 #ifndef CDASK_SNAPSHOT_H

@@ -1,6 +1,6 @@
 /* Remote storage. Every reader and writer takes s3://, http:// and https:// URLs in place of paths,
  * with the credentials and endpoint of the AWS_* variables and ~/.aws, as botocore reads them. This
- * header is for other options, and for other file systems (docs/remote.md):
+ * header is for other options, and for other file systems (docs/reference/remote.md):
  *
  *     dk_storage *storage;
  *     status = dk_storage_open(dk, DK_NAMES("anon", "true"), &storage, &err);

@@ -2,8 +2,8 @@
  *
  * This is the one place that knows folder names, in both directions. A folder name has no type, so
  * each file that cdask writes into such folders records the types of the keys in one footer entry.
- * docs/datasets.md describes both formats. Types have the marks of column/nullable.h, and values
- * are of the plain type. */
+ * docs/reference/datasets.md describes both formats. Types have the marks of column/nullable.h, and
+ * values are of the plain type. */
 #ifndef IO_PARQUET_HIVE_H
 #define IO_PARQUET_HIVE_H
 
