@@ -269,7 +269,7 @@ static dk_status copy_large(struct s3_call *call, dk_error *err)
     return status;
 }
 
-/* Earlier releases empty a staged file whose copy may be on its way, and rely on the condition. */
+/* Earlier releases pin no staged files (commit/object_run.h), and rely on the condition. */
 static dk_status copy_object(struct s3_call *call, dk_error *err)
 {
     const dk_storage_request *request = call->request;

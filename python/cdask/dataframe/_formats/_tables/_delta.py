@@ -170,7 +170,8 @@ def read_delta(path: Any, version: int | None = None, columns: Sequence[str] | N
     layout = Layout.of(address, table)
     names = chosen_columns(address.call, address.name, list(layout.columns), wanted, columns_of(groups))
     snapshot = snapshot_of(address, table, layout, names)
-    snapshot.version = note_read(address.key_of(table), newest, table.version() if table is path and table.version() < newest else None)
+    restored = table.version() if table is path and table.version() < newest else None
+    snapshot.version = note_read(address.key_of(table), newest, restored)
     rows = snapshot.read(blocksize, wide_times)
     return finished(address.call, rows[mask_of(rows, groups)] if groups else rows, wanted, dtype_backend)  # type: ignore[no-any-return]
 
