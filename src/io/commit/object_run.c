@@ -87,22 +87,21 @@ static bool has_staged(const struct run_listing *listing)
     return false;
 }
 
-static bool has_staged_rows(const struct data_file *file)
-{
-    return file->nbytes > 0 && staging_is_id(fs_name(file->path));
-}
-
 dk_status object_run_pin(struct memory *memory, const char *staged, dk_error *err)
 {
     struct fs_path mark;
     return upload_bytes(memory, fs_format(&mark, "%s" PINNED_SUFFIX, staged), "", 0, err);
 }
 
-static dk_status pin_listed(void *self, size_t i, dk_error *err)
+/* By the journal, as the user may lack the right to list, too. */
+static dk_status pin_step(void *self, size_t i, dk_error *err)
 {
     const struct run_listing *listing = self;
-    const struct data_file *file = file_at(listing, i);
-    return has_staged_rows(file) ? object_run_pin(listing->arena.memory, file->path, err) : DK_OK;
+    const char *staged = object_lock_journal(listing->staging->object_lock).steps.all[i].staged;
+    struct fs_path url;
+    return staged ? object_run_pin(listing->arena.memory,
+                                   fs_join(&url, listing->staging->folder.text, staged), err)
+                  : DK_OK;
 }
 
 /* A commit that takes the journal after the check finds the mark, and publishes nothing. One that
@@ -113,7 +112,7 @@ static dk_status empty_staged(void *self, size_t i, dk_error *err)
     const struct data_file *file = file_at(listing, i);
     struct fs_path mark;
     bool is_pinned = false;
-    if (!has_staged_rows(file))
+    if (file->nbytes <= 0 || !staging_is_id(fs_name(file->path)))
         return DK_OK;
     DK_TRY(remote_exists(listing->arena.memory, fs_format(&mark, "%s" PINNED_SUFFIX, file->path),
                          &is_pinned, err));
@@ -190,15 +189,15 @@ dk_status object_run_fence(const struct staging *staging, const char *run, dk_er
     dk_error own = {0};
     init_listing(&listing, staging);
     bool is_own = strcmp(run, staging->run.text) == 0;
-    dk_status status = list_files(&listing, run, &own);
+    size_t nsteps = object_lock_journal(staging->object_lock).steps.count;
+    dk_status status = is_own ? DK_OK : list_files(&listing, run, &own);
     if (status == DK_OK && !is_own)
         status = remove_listed(&listing, run, true, &own);
     bool have_stayed = status == DK_OK ? is_own : storage_is_denied(&own);
     if (have_stayed)
         status = staging->storage->file_system
                      ? DK_OK /* where nothing is emptied */
-                     : transfers_for_each(staging->storage, listing.files.count, pin_listed,
-                                          &listing, &own);
+                     : transfers_for_each(staging->storage, nsteps, pin_step, &listing, &own);
     deinit_listing(&listing);
     return status == DK_OK ? DK_OK : error_set(err, status, "%s", own.message);
 }
