@@ -100,6 +100,12 @@ def test_an_index_gives_a_mask_or_an_index():
         pd.testing.assert_index_equal(natively(lambda: call(text, lazy.index)).compute(), call(text, df.index))  # noqa: B023
 
 
+def test_empty_match_in_an_empty_string():
+    column = pd.Series(["a-", "a-b", "-"], dtype="str")
+    found = dd.from_pandas(column).str.split("-").str[1].str.replace("^", "_", regex=True)
+    assert found.compute().tolist() == ["_", "_b", "_"]
+
+
 def test_unused_groups_warn():
     with pytest.warns(UserWarning, match="has match groups"):
         dd.from_pandas(pd.Series(["a"])).str.contains("(a)")

@@ -10,7 +10,8 @@ def named(folder: str, patterns: str) -> list[Path]:
     return files(*(f"{folder}/test_{pattern}.py" for pattern in patterns.split()))
 
 
-DIFFERENTIAL = [*named("python/tests/differential", "*"), *named("tests/differential", "*"), *named("python/tests", "*_random")]
+DIFFERENTIAL = [*named("python/tests/differential", "*"), *named("tests/differential", "*"),
+                *named("python/tests", "*_random regular_expressions")]
 FORMATS = named("python/tests", """arrow* csv* earlier_files evolved_columns file* hive* json* lakehouse logical_parquet
     logical_text_files long_l* native_writers nested_columns orc other_formats parquet* spark* table_* write_round_trips writing""")
 COMMITS = [*named("python/tests", "fsspec http s3* storage_errors write_safety writing_into_inputs"),

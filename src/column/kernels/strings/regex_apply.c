@@ -77,7 +77,8 @@ static dk_status replace_matches(const struct regex_kernel *kernel, struct regex
         if (!is_found)
             break;
         struct word match = regex_group(matcher, 0);
-        size_t nbefore = (size_t)(match.bytes - rest.bytes);
+        /* The matcher has its own address for an empty string. */
+        size_t nbefore = rest.nbytes ? (size_t)(match.bytes - rest.bytes) : 0;
         DK_TRY(append_bytes(out, (struct word){rest.bytes, nbefore}, err));
         DK_TRY(append_replacement(kernel, matcher, out, err));
         rest = (struct word){match.bytes + match.nbytes, rest.nbytes - nbefore - match.nbytes};
