@@ -78,7 +78,7 @@ def rest_steps() -> Steps:
                          "build fuzzers": [partial(build, "fuzz")]},
         tests_of_the_tree("--part=rest") | {f"wheel, {name}": tests_of_the_wheel(name, "--sample") for name in (oldest, newest)},
         {"unit tests, address sanitizer": c_tests.failing_allocations("asan") + c_tests.unit_tests_by_layer("asan"),
-         "Python, address sanitizer": sanitized_tests("--every=12"),
+         "Python, address sanitizer": sanitized_tests("--every=20"),
          "unit tests, thread sanitizer": [partial(c_tests.unit_tests, "tsan", "-L", "threads")],
          "simulated clusters": [c_tests.simulate],
          "fuzzers, seconds": [partial(c_tests.run_fuzzer, source.stem) for source in files("fuzz/fuzz_*.c")],

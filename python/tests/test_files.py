@@ -232,6 +232,7 @@ def test_hdf(tmp_path: Path) -> None:
     pd.testing.assert_frame_equal(dd.read_hdf(tmp_path / "d.h5", "fixed").compute(), frame, check_freq=False)
 
 
+@pytest.mark.uninstrumented
 def test_bad_hdf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Damaged HDF5 files are errors that name them, in a process that goes on living, also where their library crashes."""
     pytest.importorskip("tables")

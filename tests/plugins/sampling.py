@@ -8,7 +8,7 @@ import pytest
 
 MARKERS = ["always: the sample has all of its cases",
            "slow: the sample takes it only from a file that has nothing else",
-           "measures: it measures or limits the process, which sanitizers and coverage distort",
+           "uninstrumented: it measures, limits or crashes a process, which sanitizers and coverage distort",
            "outside: it needs a server, a browser or a compiler that only `make check-all` installs"]
 
 

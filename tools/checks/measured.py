@@ -43,7 +43,7 @@ def measured_tests(words: list[str]) -> dict[str, list[Part]]:
     whole = {*DIFFERENTIAL, *FORMATS, *COMMITS, *(path for path in paths if any(word in path.name for word in words))}
 
     def parts(chosen: set[Path], *options: str) -> list[Part]:
-        return [partial(run_pytest, batch, "-m", "not measures", *options, setting=setting)
+        return [partial(run_pytest, batch, "-m", "not uninstrumented", *options, setting=setting)
                 for batch in batches(sorted(chosen), neighbours=20)]
 
     return {"whole files": parts(whole), "samples": parts(set(paths) - whole, "--part=main")}

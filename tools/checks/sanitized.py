@@ -12,7 +12,7 @@ from .python_tests import Setting, batches, run_pytest
 from .topics import DIFFERENTIAL, FORMATS
 
 # Python frees little when it ends, so only the unit tests look for leaks.
-ASAN_OPTIONS = "detect_leaks=0:allocator_may_return_null=1:quarantine_size_mb=32:malloc_context_size=5"
+ASAN_OPTIONS = "detect_leaks=0:allocator_may_return_null=1:quarantine_size_mb=32:malloc_context_size=5:handle_abort=1"
 FINDING = re.compile(r"ERROR: AddressSanitizer|runtime error:")
 
 
@@ -34,9 +34,9 @@ def run_sanitized(tests: Sequence[Path], *options: str) -> Outcome:
     with tempfile.TemporaryDirectory(dir=RESULTS) as folder:
         log = f"log_path='{folder}/report'"
         env = {"CDASK_BUILD": str(BUILD / "asan"), "LD_PRELOAD": runtime(), "ASAN_OPTIONS": f"{ASAN_OPTIONS}:{log}",
-               "UBSAN_OPTIONS": f"print_stacktrace=1:{log}",
+               "UBSAN_OPTIONS": f"abort_on_error=1:{log}",  # which the address sanitizer then reports
                "ARROW_DEFAULT_MEMORY_POOL": "system"}  # so that reading beyond pyarrow's buffers shows
-        outcome = run_pytest(tests, "-m", "not outside and not measures", "--capture=sys", *options,
+        outcome = run_pytest(tests, "-m", "not outside and not uninstrumented", "-p", "without_forks", "--capture=sys", *options,
                              setting=Setting("asan", env))
         return total([outcome, *findings(Path(folder))])
 
