@@ -1,5 +1,6 @@
 """Collections in pickles. Persisted ones are rebuilt from their futures by other clients of the same cluster; others take their
 values along."""
+import itertools
 import operator
 import sys
 
@@ -79,7 +80,7 @@ def with_wide_counts(batch, kinds):
     import pyarrow as pa
     columns = [(column.view(pa.int32()) if column.type == pa.date32() else column).cast(pa.int64())
                if isinstance(kind, int) and _abi.dk_type_narrow(kind) != kind else column
-               for column, kind in zip(batch.columns, kinds)]
+               for column, kind in zip(batch.columns, itertools.chain(kinds, itertools.repeat(None)))]  # for index levels
     fields = [field.with_type(column.type) for field, column in zip(batch.schema, columns)]
     return pa.RecordBatch.from_arrays(columns, schema=pa.schema(fields, batch.schema.metadata))
 
