@@ -35,6 +35,15 @@ def belongs_to_process(thing: Any) -> bool:
             or thing is getattr(sys.modules.get("numpy.random.mtrand"), "_rand", None))
 
 
+def without_cache(state: Any) -> Any:
+    """The state of an object of pandas, which fills `_cache` when it is only read. An array's attributes end a tuple."""
+    if type(state) is dict:
+        return {name: one for name, one in state.items() if name != "_cache"} or None
+    if type(state) is tuple and state and type(state[-1]) is dict:
+        return (*state[:-1], attributes) if (attributes := without_cache(state[-1])) else state[:-1]
+    return state
+
+
 class StatePickler(cloudpickle.Pickler):
     """Its pickles are only compared, so an address can stand for an object."""
 
@@ -44,14 +53,20 @@ class StatePickler(cloudpickle.Pickler):
         if isinstance(thing, IMPORTABLE) and is_fixed(thing) or belongs_to_process(thing):
             return int, (id(thing),)
         if isinstance(thing, (type, types.FunctionType)):
-            return super().reducer_override(thing)
+            parts = super().reducer_override(thing)
+            if isinstance(thing, type) and parts is not NotImplemented and len(parts) > 2:
+                parts[2][0].pop("__slotnames__", None)  # which pickling the first instance adds to its class
+            return parts
         if isinstance(thing, Lazy):
             return int, (id(thing._handle),)
         try:
             reduce = self.dispatch_table.get(type(thing))
-            return reduce(thing) if reduce else thing.__reduce_ex__(5)
+            parts = reduce(thing) if reduce else thing.__reduce_ex__(5)
         except Exception:  # a lock, a queue or a connection, which Dask refuses, and which the tasks of a worker share
             return int, (id(thing),)
+        if type(parts) is tuple and len(parts) > 2 and str(type(thing).__module__).partition(".")[0] == "pandas":
+            return *parts[:2], without_cache(parts[2]), *parts[3:]
+        return parts
 
 
 def digest_of(state: Any) -> list[bytes] | None:

@@ -88,6 +88,31 @@ def test_a_worker_stays_while_nothing_changes():
     assert len({*of_partitions.n, *others}) == 1
 
 
+def test_pickling_an_instance_does_not_change_its_class():
+    class Point:
+        def __init__(self):
+            self.pid = os.getpid()
+
+    origin = Point()
+    assert len({one.pid for one in computed(map(delayed(lambda _: Point() or origin), range(3)))}) == 1
+
+
+def test_reading_a_captured_dataframe_is_no_change_and_writing_is_one():
+    rows = pd.DataFrame({"n": pd.array([1, None]), "month": pd.period_range("2020", periods=2, freq="M")},
+                        pd.date_range("2020", periods=2, tz="UTC"))
+
+    def read(_):
+        rows.shift(1, freq="D"), rows.loc["2020-01"], rows.n + 1, rows.month.max()
+        return os.getpid()
+
+    def write(_):
+        rows.iloc[0, 0] += 1
+        return rows.iloc[0, 0]
+
+    assert len(set(computed(map(delayed(read), range(3))))) == 1
+    assert computed(map(delayed(write), range(2))) == [2, 2]
+
+
 def test_a_new_worker_does_not_repeat_the_output_of_callbacks():
     program = """if True:
         import cdask, cdask.callbacks, sys
