@@ -1,6 +1,7 @@
 """Converts the result of a user's function to the dtypes of `meta`, where that changes no value."""
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Any
 
 import numpy as np
@@ -14,8 +15,10 @@ from .._support._typed import Typed, type_with_na, with_columns
 class Fitted(Typed):
     """Runs a call and converts its result to the dtypes of `meta`."""
 
-    def __init__(self, call: _tasks.Call, meta: Any) -> None:
+    def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = ()) -> None:
+        """`widened` is for Checked, which cannot tell from rows that are int64 already."""
         super().__init__(call, meta, only_missing=True)
+        self.widened = widened
 
     def __call__(self, *parts: Any) -> Any:
         made = super().__call__(*parts)

@@ -5,7 +5,7 @@ is corrected only a few times. _replay.py builds the expressions again.
 """
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Collection
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -221,7 +221,7 @@ class Checked:
     """Runs a call. Its result fits `meta`, or is a Misfit. `types` are those that tables do not have, as in Rows._mapped()."""
 
     def __init__(self, call: _tasks.Call, guess: _replay.Guess, meta: Any, types: dict[Any, Any], checks_index: bool,
-                 has_plain_index: bool, widened: Container[Any] = ()) -> None:
+                 has_plain_index: bool, widened: Collection[Any] = ()) -> None:
         """`widened`: the narrow dtypes for which the function gets int64. Its results get them back if their values fit."""
         has_gaps = OBJECT in dtypes_of(meta) and len(meta) > 2  # its first objects may be missing
         self.call, self.key, self.meta = call, guess.key, (sample_of(meta) if has_gaps else meta.iloc[:2]).copy()
@@ -229,7 +229,8 @@ class Checked:
         self.known = (guess.correction or Correction(None))._replace(example=None, has_index=has_index)
         self.objects = {label for label, of in types.items() if _carried.is_objects(of)}
         self.unchecked = {label for label, of in types.items() if _carried.is_carried(of)}
-        self.checks_index, self.has_plain_index, self.widened = checks_index, has_plain_index, widened
+        self.checks_index, self.has_plain_index = checks_index, has_plain_index
+        self.widened = {*widened, *getattr(call.function, "widened", ())}
         self.is_users = guess.warns
 
     def __call__(self, *parts: Any) -> Any:

@@ -12,7 +12,7 @@ import dataclasses
 import functools
 import inspect
 import itertools
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any
 
 import numpy as np
@@ -96,6 +96,7 @@ class Mapping:
     source: Any = None  # the rows whose types say what the values of `meta` stand for; None: `rows`
     guess: _replay.Guess | None = None
     enforces_meta: bool = True  # False: computed results keep their own name or column order
+    widened: Collection[Any] = ()  # the narrow dtypes with gaps that are int64 in `rows`
 
     def run_by(self, runner: Callable, meta: Any) -> Any:
         count = 1 + len(self.given) + (self.build is _abi.dk_map_numbered_partitions)
@@ -105,7 +106,7 @@ class Mapping:
                                  guess=self.guess)
 
     def typed(self, meta: Any) -> Any:
-        return self.run_by(Fitted(self.call, meta), meta)
+        return self.run_by(Fitted(self.call, meta, self.widened), meta)
 
     def with_results(self, rows: Any, function: Callable, *args: Any) -> Mapping:
         """mapping_of() for a function that hands on what this one has computed. It gets the same types."""
@@ -113,7 +114,8 @@ class Mapping:
         if self.rows.ndim == 1 and _carried.is_any(own.get(None)) and not _carried.is_any(self.rows._index_type):
             del own[None]  # the objects of a Series without a name are not those of an index without one
         wide_types = own | (self.wide_types or {})
-        return dataclasses.replace(mapping_of(rows, function, *args), wide_types=wide_types, source=self.rows, guess=self.guess)
+        return dataclasses.replace(mapping_of(rows, function, *args), wide_types=wide_types, source=self.rows, guess=self.guess,
+                                   widened=self.widened)
 
     def untyped(self, store: ResultStore, is_strict: bool = False) -> Any:
         """A row of strings for the result of each partition."""
@@ -134,7 +136,7 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
     partition costs about as much as all, as after a shuffle, so all are computed if one is needed. `has_values`: only the index
     is open."""
     guess = _replay.new_guess(mapping.name, warns=True)
-    mapping = dataclasses.replace(mapping, rows=for_function(mapping.rows), guess=guess)
+    mapping = dataclasses.replace(mapping, rows=for_function(mapping.rows), guess=guess, widened=narrow_with_gaps(mapping.rows))
     correction = guess and guess.correction
     if correction:
         meta = expected_by(mapping.call.function, corrected(guess))
@@ -166,7 +168,8 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool =
         return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
 
     numbered = meta.reset_index(drop=True)
-    draft = mapping.run_by(Numbered(mapping.call, numbered), numbered) if has_values else finish(mapping.typed(meta))
+    draft = (mapping.run_by(Numbered(mapping.call, numbered, mapping.widened), numbered) if has_values
+             else finish(mapping.typed(meta)))
     return deferred(Plan(Calls(from_first, from_all, has_values), draft))
 
 
@@ -242,7 +245,8 @@ def after_first_rows(mapping: Mapping) -> tuple[Mapping, Any]:
     some = dataclasses.replace(mapping, rows=first_rows_of(mapping.rows), build=_abi.dk_map_partitions, guess=None)
     first, known = loaded(some.run_by(RowsAndResults(mapping.call), as_described(str)).compute().iloc[0])
     call = _tasks.Call(AfterFirstRows(mapping.call, mapping.rows, first, known), (_tasks.Slot(0),), {}, True)
-    return dataclasses.replace(mapping, rows=with_positions(mapping.rows), call=call, source=mapping.rows), sample_of(known)
+    rest = dataclasses.replace(mapping, rows=with_positions(mapping.rows), call=call, source=mapping.rows, widened=())
+    return rest, sample_of(known)
 
 
 def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool, options: dict[str, Any] | None) -> Any:
