@@ -1,4 +1,6 @@
 """Integers that pandas holds as floats, because some are missing, do not wrap around. Complete ones keep their type."""
+import pickle
+
 import numpy as np
 import pandas as pd
 import pyarrow as pa
@@ -175,6 +177,10 @@ def test_a_fraction_fills_integers_of_csv_only_if_one_is_missing(tmp_path):
     assert dd.read_csv(tmp_path / "b.csv", dtype={"id": "int64"}).id.fillna(0.5).compute().tolist() == [7, 0.5]
 
 
+def unpickled(lazy):
+    return pickle.loads(pickle.dumps(lazy))
+
+
 def test_the_size_of_an_expression_does_not_change_its_type():
     def doubled(column):
         for _ in range(12):
@@ -192,6 +198,7 @@ def test_a_hive_key_stays_a_number_in_a_large_plan(tmp_path):
     for _ in range(11):
         rows = dd.concat([rows, rows]).head(6, npartitions=-1, compute=False)
     assert (rows.month == 2).sum().compute() == 3
+    assert (unpickled(rows).month == 2).sum().compute() == 3
 
 
 @pytest.fixture
@@ -220,6 +227,7 @@ def test_fields_of_dates_that_may_be_missing(dates, name):
 def test_fields_of_dates_are_widened_only_where_they_could_overflow(dates):
     t = dates[0].t.dt
     assert (t.year * 10**4 + t.month * 100 + t.day.fillna(1) // 7).dtype == "int32"
+    assert (t.month * 10**8 + t.day * 10**6 + 2**t.dayofweek + 2**t.hour).dtype == "int32"
     assert (t.year.dropna().persist() ** 3).max().compute() == 2031**3
     assert (dd.from_pandas(dates[1].dropna()).t.dt.year ** 3).dtype == "int32"
     with pytest.raises(OverflowError, match="does not fit int64"):
@@ -246,3 +254,28 @@ def test_nulls_in_the_sample_of_a_text_file(tmp_path, read, text):
     for made in (rows.n * 4, rows.n.sum()):
         with pytest.raises(OverflowError, match='astype\\("float64"\\)'):
             made.compute()
+
+
+@pytest.mark.filterwarnings("error:.*the function returned", "ignore:the Arrow stream has no column")
+@pytest.mark.parametrize("kept", [lambda df: df, lambda df: df.persist(), unpickled], ids=["read", "persisted", "unpickled"])
+def test_a_function_with_meta_passes_on_narrow_integers_with_nulls(tmp_path, kept):
+    for i, values in enumerate([[1, 2], [300, None]]):
+        pq.write_table(pa.table({"v": pa.array(values, "int16")}), tmp_path / f"{i}.parquet")
+    rows = kept(dd.read_parquet(tmp_path))
+    turned = rows.map_partitions(lambda part: part.iloc[::-1], meta=rows)
+    streamed = pa.RecordBatchReader.from_stream(turned).read_all()["v"].combine_chunks()
+    assert streamed.sort() == pa.array([1, 2, 300, None], "int16")
+    assert turned.compute().v.count() == 3
+    assert (turned.v * 300).max().compute() == 90_000
+
+
+def test_a_pickle_remembers_nulls_that_were_dropped(dates):
+    assert_same_numbers(unpickled(dd.from_arrow(TABLE).dropna()).a * 100_000, TABLE.to_pandas().dropna().a * 100_000)
+    years = unpickled(dates[0].t.dt.year.dropna())
+    assert (years**3).max().compute() == 2031**3
+    assert (years + 1).dtype == "int32"
+
+
+def test_fields_of_an_index_with_a_missing_date(dates):
+    rows = dd.from_pandas(dates[1].set_index("t"), sort=False)
+    assert (rows.index.year * 10**8).max().compute() == 2031 * 10**8

@@ -1,4 +1,5 @@
 /* Persisted frames of other processes: described there, adopted here, with the same results. */
+#include <math.h>
 #include <string.h>
 
 #include "frame/expr/expression.h"
@@ -11,8 +12,7 @@
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
 
-/* What each entry of a description is, in its order. The last three are left out if they are null.
- */
+/* What each entry of a description is, in its order. Those from PIECES on may be left out. */
 enum entry {
     IS_FRAME,
     INDEX_TYPE,
@@ -24,11 +24,15 @@ enum entry {
     PIECES,
     VERSIONS,
     POSITIONAL,
+    HAD_NULLS, /* for each column: whether it is NULLS_LIKELY, which its rows may no longer show */
+    FIELD_BOUNDS, /* for each column: its bound if it is NULLS_POSSIBLE, else null */
+    INTEGER_KEYS, /* for each column: whether it is one */
     NENTRIES
 };
 static const char *const entries[NENTRIES] = {
-    "is_frame", "index_type", "index_name",   "numbered", "is_reduced",
-    "names",    "types",      "first_pieces", "versions", "index_is_positional"};
+    "is_frame",  "index_type",   "index_name",   "numbered", "is_reduced",
+    "names",     "types",        "first_pieces", "versions", "index_is_positional",
+    "had_nulls", "field_bounds", "integer_keys"};
 
 /* ---- describing ---- */
 
@@ -49,7 +53,25 @@ static dk_status finish_list(dk_context *dk, dk_status status, dk_value *items, 
     return status;
 }
 
-static dk_status list_columns(dk_frame frame, bool names, dk_value *out)
+static dk_status describe_column(dk_frame frame, int32_t i, enum entry entry, dk_value *out)
+{
+    const struct col *column = frame.expression->columns[i];
+    if (entry == NAMES)
+        return text_or_null(frame.dk, frame.expression->names[i], out);
+    if (entry == TYPES && type_is_nested(column->type)) /* whose number is this context's */
+        return text_or_null(frame.dk, nested_name_of(frame.dk, column->type), out);
+    if (entry == TYPES)
+        *out = dk_value_int(column->type);
+    else if (entry == HAD_NULLS)
+        *out = dk_value_bool(column->nulls >= NULLS_LIKELY);
+    else if (entry == FIELD_BOUNDS)
+        *out = column->nulls == NULLS_POSSIBLE ? dk_value_float(column->bound) : dk_value_null();
+    else
+        *out = dk_value_bool(column->integer_key != INTEGER_KEY_NONE);
+    return DK_OK;
+}
+
+static dk_status list_columns(dk_frame frame, enum entry entry, dk_value *out)
 {
     const struct dk_expression *expression = frame.expression;
     size_t nbytes = (size_t)expression->ncolumns * sizeof(dk_value);
@@ -58,13 +80,7 @@ static dk_status list_columns(dk_frame frame, bool names, dk_value *out)
     if (!items)
         return status;
     for (int32_t i = 0; i < expression->ncolumns && status == DK_OK; i++)
-        if (names)
-            status = text_or_null(frame.dk, expression->names[i], &items[i]);
-        else if (type_is_nested(expression->columns[i]->type)) /* whose number is this context's */
-            status = text_or_null(frame.dk, nested_name_of(frame.dk, expression->columns[i]->type),
-                                  &items[i]);
-        else
-            items[i] = dk_value_int(expression->columns[i]->type);
+        status = describe_column(frame, i, entry, &items[i]);
     status = finish_list(frame.dk, status, items, (size_t)expression->ncolumns, out);
     memory_free(frame.dk->memory, items, nbytes);
     return status;
@@ -109,8 +125,11 @@ static dk_status describe(dk_frame frame, dk_value *values)
     DK_TRY(text_or_null(frame.dk, rows->index_name, &values[INDEX_NAME]));
     DK_TRY(list_pieces(frame, &values[PIECES]));
     DK_TRY(list_versions(frame, &values[VERSIONS]));
-    DK_TRY(list_columns(frame, true, &values[NAMES]));
-    return list_columns(frame, false, &values[TYPES]);
+    DK_TRY(list_columns(frame, HAD_NULLS, &values[HAD_NULLS]));
+    DK_TRY(list_columns(frame, FIELD_BOUNDS, &values[FIELD_BOUNDS]));
+    DK_TRY(list_columns(frame, INTEGER_KEYS, &values[INTEGER_KEYS]));
+    DK_TRY(list_columns(frame, NAMES, &values[NAMES]));
+    return list_columns(frame, TYPES, &values[TYPES]);
 }
 
 static dk_status make_map(dk_context *dk, const dk_value *values, dk_value *out)
@@ -151,6 +170,7 @@ dk_status dk_frame_description(dk_frame frame, dk_value *out, dk_error *err)
 
 /* What was described, which may be anything: it comes from elsewhere. */
 struct description {
+    dk_value map;
     bool is_frame;
     struct rowset rows;
     size_t ncolumns;
@@ -167,6 +187,12 @@ static bool read_flag(dk_value map, enum entry entry, bool *out)
     dk_value value = dk_value_find(map, entries[entry]);
     *out = value.as.boolean;
     return value.kind == DK_KIND_BOOL;
+}
+
+static bool is_null_or(dk_value map, enum entry entry, dk_kind kind)
+{
+    dk_kind found = dk_value_find(map, entries[entry]).kind;
+    return found == DK_KIND_NULL || found == kind;
 }
 
 static bool is_type(dk_value value)
@@ -204,7 +230,7 @@ static bool read_description(dk_value map, struct description *out)
     size_t ntypes = 0;
     dk_value index_type = dk_value_find(map, entries[INDEX_TYPE]);
     dk_value index_name = dk_value_find(map, entries[INDEX_NAME]);
-    *out = (struct description){.rows.kind = ROWS_SOURCE};
+    *out = (struct description){.map = map, .rows.kind = ROWS_SOURCE};
     out->names = dk_value_items(dk_value_find(map, entries[NAMES]), &out->ncolumns);
     out->types = dk_value_items(dk_value_find(map, entries[TYPES]), &ntypes);
     if (!read_flag(map, IS_FRAME, &out->is_frame) || !is_type(index_type) || !is_name(index_name) ||
@@ -216,7 +242,9 @@ static bool read_description(dk_value map, struct description *out)
     out->versions = name_of(dk_value_find(map, entries[VERSIONS]));
     dk_value positional = dk_value_find(map, entries[POSITIONAL]);
     out->index_is_positional = positional.kind == DK_KIND_BOOL && positional.as.boolean;
-    return true;
+    return is_null_or(map, POSITIONAL, DK_KIND_BOOL) && is_null_or(map, HAD_NULLS, DK_KIND_LIST) &&
+           is_null_or(map, FIELD_BOUNDS, DK_KIND_LIST) &&
+           is_null_or(map, INTEGER_KEYS, DK_KIND_LIST);
 }
 
 /* The partitions of a frame that is in pieces may also come whole. */
@@ -240,28 +268,61 @@ static bool read_pieces(dk_value map, size_t nresults, struct description *out)
     return count > 1 && (size_t)firsts[count - 1].as.integer == nresults;
 }
 
+/* Null if the entry is left out, as by earlier releases. */
+static dk_value item_of(const struct description *description, enum entry entry, size_t i)
+{
+    size_t count = 0;
+    const dk_value *items = dk_value_items(dk_value_find(description->map, entries[entry]), &count);
+    return items && i < count ? items[i] : dk_value_null();
+}
+
+static bool is_true(dk_value value)
+{
+    return value.kind == DK_KIND_BOOL && value.as.boolean;
+}
+
+/* Fills in what frame_of_results() reads of the column that was persisted. */
+static dk_status read_column(dk_context *dk, const struct description *description, size_t i,
+                             struct col *out, dk_error *err)
+{
+    dk_value bound = item_of(description, FIELD_BOUNDS, i);
+    out->bound = bound.kind == DK_KIND_FLOAT ? bound.as.real : INFINITY;
+    out->nulls = bound.kind == DK_KIND_FLOAT ? NULLS_POSSIBLE : NULLS_UNKNOWN;
+    if (is_true(item_of(description, HAD_NULLS, i)))
+        out->nulls = NULLS_LIKELY;
+    if (is_true(item_of(description, INTEGER_KEYS, i)))
+        out->integer_key = INTEGER_KEY_DERIVED;
+    if (description->types[i].kind == DK_KIND_TEXT)
+        return nested_intern(dk, name_of(description->types[i]), &out->type, err);
+    out->type = (dk_type)description->types[i].as.integer;
+    return DK_OK;
+}
+
 static dk_frame adopt_columns(dk_context *dk, const struct description *description,
                               const struct rowset *rows)
 {
     size_t n = description->ncolumns;
     const char **names = memory_calloc(dk->memory, n * sizeof(char *));
-    dk_type *types = memory_calloc(dk->memory, n * sizeof(*types));
+    const struct col **columns = memory_calloc(dk->memory, n * sizeof(struct col *));
+    struct col *described = memory_calloc(dk->memory, n * sizeof(*described));
     dk_frame frame = frame_nomem(dk);
-    dk_error err = {0};
-    dk_status status = DK_OK;
-    for (size_t i = 0; names && types && i < n && status == DK_OK; i++) {
-        names[i] = name_of(description->names[i]);
-        if (description->types[i].kind == DK_KIND_TEXT)
-            status = nested_intern(dk, name_of(description->types[i]), &types[i], &err);
-        else
-            types[i] = (dk_type)description->types[i].as.integer;
+    if (names && columns && described) {
+        dk_error err = {0};
+        dk_status status = DK_OK;
+        for (size_t i = 0; i < n && status == DK_OK; i++) {
+            names[i] = name_of(description->names[i]);
+            columns[i] = &described[i];
+            status = read_column(dk, description, i, &described[i], &err);
+        }
+        struct dk_expression like = {.shape = description->is_frame ? SHAPE_FRAME : SHAPE_SERIES,
+                                     .ncolumns = (int32_t)n,
+                                     .names = names,
+                                     .columns = columns};
+        frame = status == DK_OK ? frame_of_results(dk, rows, &like) : frame_error(dk, &err);
     }
-    if (names && types)
-        frame = status == DK_OK
-                    ? frame_of_schema(dk, rows, description->is_frame, (int32_t)n, names, types)
-                    : frame_error(dk, &err);
     memory_free(dk->memory, names, n * sizeof(char *));
-    memory_free(dk->memory, types, n * sizeof(*types));
+    memory_free(dk->memory, columns, n * sizeof(struct col *));
+    memory_free(dk->memory, described, n * sizeof(*described));
     return frame;
 }
 

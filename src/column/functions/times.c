@@ -282,7 +282,27 @@ static dk_status convert_kernel(const struct column_function *function,
 static double field_bound(int32_t field, double first, double last)
 {
     (void)first, (void)last;
-    return field == DT_MICROSECOND ? 999999 : field == DT_YEAR ? 9999 : 999;
+    switch (field) {
+    case DT_YEAR:
+        return 9999;
+    case DT_QUARTER:
+        return 4;
+    case DT_MONTH:
+        return 12;
+    case DT_DAY:
+        return 31;
+    case DT_DAYOFWEEK:
+        return 6;
+    case DT_HOUR:
+        return 23;
+    case DT_MINUTE:
+    case DT_SECOND:
+        return 59;
+    case DT_MICROSECOND:
+        return 999999;
+    default:
+        return 999;
+    }
 }
 
 static double duration_bound(int32_t part, double first, double last)

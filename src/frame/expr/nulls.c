@@ -168,7 +168,7 @@ void nulls_derive(struct col *column)
     } else if (column->kind == COL_INDEX || column->kind == COL_PROBE ||
                column->kind == COL_ALIGNED) {
         column->nulls = column->kind == COL_ALIGNED ? NULLS_LIKELY : NULLS_UNKNOWN;
-        column->bound = INFINITY;
+        add_unknown_values(column);
     } else {
         inherit(column, column->a, column->kind == COL_SCALAR ? NULLS_LIKELY : NULLS_ALL);
     }
