@@ -1,4 +1,4 @@
-"""The values of partition_on come back as they were written, or the write fails."""
+"""The values of partition_on come back as they were written."""
 import datetime
 from decimal import Decimal
 
@@ -22,9 +22,15 @@ def keys_in(path, **options):
 
 @pytest.mark.parametrize("keys", [[1, 2, 2.5, 3], [1, 2, "007", 3], [True, False, "no", True], [1.5, 2.5, 2**60 + 1, 0.5]])
 def test_objects_that_the_first_type_would_change(tmp_path, keys):
-    with pytest.raises(TypeError, match=f"key 'k' .* also has {keys[2]!r}"):
-        append(tmp_path, pd.Series(keys, dtype=object))
-    assert not list(tmp_path.rglob("*.parquet"))
+    """They get the folders that Dask gives them, and are read as strings."""
+    append(tmp_path, pd.Series(keys, dtype=object))
+    assert keys_in(tmp_path) == list(map(str, keys))
+
+
+def test_objects_are_appended_to_numbers(tmp_path):
+    append(tmp_path, [0.5])
+    append(tmp_path, pd.Series([1.5, 1e22, "3", 4], dtype=object), 1)
+    assert keys_in(tmp_path) == [0.5, 1.5, 1e22, 3, 4]
 
 
 @pytest.mark.parametrize("keys", [[1, 2, None, 3.0], [True, False, None, True], [1.5, 2.5, None, 3]])

@@ -1,6 +1,7 @@
 /* Builds the write of a Parquet dataset: checks the options, and makes the plan. */
 #include <stdlib.h>
 
+#include "column/nullable.h"
 #include "frame/expr/build.h"
 #include "frame/expr/unset.h"
 #include "frame/write/append.h"
@@ -71,6 +72,24 @@ static dk_status find_key(dk_frame frame, const char *name, bool *are_keys, int3
     return hive_check_key(name, folders_key_type(frame.expression->columns[*out]), err);
 }
 
+/* Python passes keys of objects as strings, and ends the metadata with pairs such as
+ * "cdask.key_type.0", "int64". The files record that type for the key at that position, and do not
+ * get the pairs. */
+static void take_key_types(struct write_plan *plan)
+{
+    static const char prefix[] = "cdask.key_type.";
+    for (dk_names *pairs = &plan->file.metadata; pairs->count >= 2; pairs->count -= 2) {
+        const char *const *pair = pairs->names + pairs->count - 2;
+        if (strncmp(pair[0], prefix, strlen(prefix)) != 0)
+            return;
+        size_t key = strtoul(pair[0] + strlen(prefix), NULL, 10);
+        dk_type type = hive_parse_type(pair[1]);
+        if (key < plan->keys.count && type_plain(plan->key_types[key]) == DK_TEXT &&
+            folders_may_spell(type))
+            plan->key_types[key] = type;
+    }
+}
+
 /* Moves the keys behind the other columns, where tasks find them. */
 static dk_status place_keys(struct building *building, dk_error *err)
 {
@@ -90,6 +109,7 @@ static dk_status place_keys(struct building *building, dk_error *err)
         names[count + i] = expression->names[column];
         building->plan.key_types[i] = folders_key_type(expression->columns[column]);
     }
+    take_key_types(&building->plan);
     for (size_t i = 0; i < count; i++) {
         if (!are_keys[i])
             names[nvalues++] = expression->names[i];

@@ -23,13 +23,26 @@ const struct view *folders_key(const struct write_plan *plan, const dk_table *ta
     return &table->columns[(size_t)table->ncolumns - plan->keys.count + key]->view;
 }
 
+bool folders_may_spell(dk_type type)
+{
+    return type == DK_INT64 || type == DK_FLOAT64 || type == DK_BOOL;
+}
+
+static dk_type type_of_values(const struct write_plan *plan, const dk_table *table, size_t key)
+{
+    bool is_spelled =
+        folders_may_spell(plan->key_types[key]) && folders_key(plan, table, key)->type == DK_TEXT;
+    return is_spelled ? DK_TEXT : plan->key_types[key];
+}
+
 dk_status folders_check_keys(const struct write_plan *plan, const dk_table *table, dk_error *err)
 {
     bool fits = (size_t)table->ncolumns >= plan->keys.count &&
                 strlen(plan->nullables) > (size_t)table->ncolumns;
     for (size_t i = 0; fits && i < plan->keys.count; i++)
         fits = hive_check_key(plan->keys.names[i], plan->key_types[i], NULL) == DK_OK &&
-               type_base(plan->key_types[i]) == type_base(folders_key(plan, table, i)->type);
+               type_base(type_of_values(plan, table, i)) ==
+                   type_base(folders_key(plan, table, i)->type);
     return fits ? DK_OK : task_wrong_arguments("frame.write", err);
 }
 
@@ -38,7 +51,7 @@ static dk_status put_folder(const struct splitting *splitting, int64_t row, stru
 {
     const struct write_plan *plan = splitting->plan;
     for (size_t i = 0; i < plan->keys.count; i++) {
-        DK_TRY(hive_put_folder(out, plan->keys.names[i], plan->key_types[i],
+        DK_TRY(hive_put_folder(out, plan->keys.names[i], type_of_values(plan, splitting->table, i),
                                folders_key(plan, splitting->table, i), row, err));
         writer_u8(out, '/');
     }

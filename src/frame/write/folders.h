@@ -19,4 +19,7 @@ dk_status folders_write(struct write_job *job, dk_table *table, folder_writer *w
 /* The type that a column has as a key. */
 dk_type folders_key_type(const struct col *key);
 
+/* Whether a key of this type may come as the strings that name its folders. */
+bool folders_may_spell(dk_type type);
+
 #endif

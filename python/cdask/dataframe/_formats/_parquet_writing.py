@@ -1,6 +1,7 @@
 """Writes Parquet files under the names of Dask's options."""
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import glob
 import inspect
@@ -20,7 +21,6 @@ from ... import _abi, _carried, _labels
 from ..._warnings import advise
 from .._calls._arguments import label_list, name_list
 from .._expression._collections import Collection
-from .._support._typed import type_with_na
 from .._types._arrow_backed import arrow_times
 from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
@@ -34,6 +34,7 @@ from ._write_calls import files_like, local_path, tell_of_older
 # Parameters of pyarrow.parquet.write_table() that do not apply: it encodes a file in memory, whose footer the library reads.
 NOT_OF_WRITER = ("table", "where", "filesystem", "encryption_properties", "kwargs")
 COLUMN_INDEXES = "pandas.column_indexes"  # the library puts the value of this key into pandas' metadata
+KEY_TYPE = "cdask.key_type."  # with the position of a string key, it names the type that the library records
 KEY_TYPES = {"integer": "int64", "floating": "float64", "boolean": "bool"}
 SUMMARIES = {None: _abi.DK_SUMMARY_KEEP, True: _abi.DK_SUMMARY_WRITE, False: _abi.DK_SUMMARY_NONE}
 
@@ -92,42 +93,33 @@ class Naming:
         return _abi.DK_OK
 
 
-def keeps_key(value: Any, dtype: str) -> bool:
-    """Whether a value is the same, or has the same folder, as a number or bool of this type."""
-    try:
-        converted = np.dtype(dtype).type(value).item()
-        return bool(converted == value or str(converted) == str(value))
-    except (ArithmeticError, TypeError, ValueError):
-        return False
+def folder_value(value: Any, dtype: str) -> str:
+    """The spelling of a number or bool of this type, unless that would change the value."""
+    with contextlib.suppress(ArithmeticError, TypeError, ValueError):
+        if (converted := np.dtype(dtype).type(value).item()) == value:
+            return str(converted)
+    return str(value)
 
 
-def exact_keys(column: pd.Series, dtype: str) -> pd.Series:
-    """Errors: TypeError."""
-    for value in set(column.dropna()):
-        if not keeps_key(value, dtype):
-            raise TypeError(f"to_parquet: the first values of the key {column.name!r} are {dtype}, but it also has {value!r}: "
-                            "give the column one type with astype()")
-    known = column.notna()
-    return column.where(known, 0).astype(dtype).astype(type_with_na(np.dtype(dtype))).where(known)
+def folder_values(column: pd.Series, dtype: str) -> pd.Series:
+    """Errors: TypeError, for lists and the like."""
+    codes, values = pd.factorize(column.to_numpy(object))
+    strings = pd.array([folder_value(value, dtype) for value in values], "string")
+    return pd.Series(strings.take(codes, allow_fill=True), column.index, name=column.name)
 
 
-def with_plain_keys(rows: Any, keys: list[Any]) -> Any:
-    """Folder names need a type. Keys of Python objects get that of their first values, or strings if these are mixed."""
+def with_plain_keys(rows: Any, keys: list[Any]) -> tuple[Any, list[str]]:
+    """Keys of Python objects become strings. The metadata that is returned has the files record the type of their first values,
+    which readers use if all folders fit it."""
     names = [name for name, of in zip(rows._names(), rows._types()) if name in keys and _carried.is_any(of)]
     if not names:
-        return rows
+        return rows, []
     first = {name: column.dropna() for name, column in rows[names]._head(1000, 1).items()}
     types = {name: KEY_TYPES.get(pd.api.types.infer_dtype(column)) for name, column in first.items()
              if all(isinstance(one, (str, numbers.Number, np.bool_)) for one in column)}
-    return rows._assigned({name: rows[name].map_partitions(exact_keys, of, meta=(name, of)) if of else rows[name].astype("string")
-                           for name, of in types.items()})
-
-
-def warn_of_hidden_keys(rows: Any, keys: list[Any]) -> None:
-    """What is in the files counts more for readers than the names of their folders."""
-    if hidden := [name for name in rows._example().index.names if name in keys and name in rows.columns]:
-        advise(f"to_parquet: the index is called {hidden[0]!r}, like a column of partition_on, so a read gives the index and not "
-               "that column: rename one of them, or pass write_index=False")
+    strings = {name: rows[name].map_partitions(folder_values, of, meta=(name, "string")) if of else rows[name].astype("string")
+               for name, of in types.items()}
+    return rows._assigned(strings), [one for name, of in types.items() if of for one in (f"{KEY_TYPE}{keys.index(name)}", of)]
 
 
 def lazy_dataset(frame: Any, folder: Any, options: Any, encoder: ParquetEncoder | None, naming: Naming | None) -> Any:
@@ -256,14 +248,13 @@ class ParquetWriting(Collection):
         folder, codec = local_path(path), (compression or "none").lower()
         schema = given_schema(schema, frame)
         keys = [partition_on] if isinstance(partition_on, (str, int)) else [] if partition_on is None else list(partition_on)
-        if keys and write_index:
-            warn_of_hidden_keys(frame, keys)
-        frame = with_checked_keys(with_plain_keys(frame, keys), keys, schema)
+        frame, key_types = with_plain_keys(frame, keys)
+        frame = with_checked_keys(frame, keys, schema)
         backed = [str(name) for i in arrow_times(frame) if (name := frame._names()[i]) in keys]
         notes = metadata_list(custom_metadata) + ([ARROW_KEYS, "\n".join(backed)] if backed else [])
         options = _abi.dk_to_parquet_options(
             compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
-            metadata=name_list(notes), partition_on=label_list(keys), append=append,
+            metadata=name_list(notes + key_types), partition_on=label_list(keys), append=append,
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder, values = None, frame.drop(columns=keys, errors="ignore") if keys else frame
         if schema.names or of_pyarrow or codec == "brotli" or needs_encoder(values, has_nested=True):
@@ -272,7 +263,7 @@ class ParquetWriting(Collection):
             encoder = ParquetEncoder(frame, schema, stored, settings | of_pyarrow, stores_schema(folder, stored))
             options.compression = b"none" if codec == "brotli" else options.compression
         else:
-            options.metadata = name_list(notes + column_indexes(values._names(), frame.columns.name))
+            options.metadata = name_list(notes + column_indexes(values._names(), frame.columns.name) + key_types)
         naming = None if name_function is None else Naming(name_function)
         written = lazy_dataset(frame, folder, options, encoder, naming)
         if not compute:
