@@ -58,7 +58,8 @@ typedef struct dk_file_options {
      * are several paths; positive: also for one path; negative: never. An input file is one that a
      * reader reads, or that a table of dk_from_table() lists in the first value of a column
      * "cdask.files", each path ended by a zero byte. A function that reads files can declare them
-     * this way. */
+     * this way. INT64_MIN is for files that may also be written one by one: it gives DK_ENOTSUP if
+     * one of them may be an input of another one's partition. */
     int64_t check_inputs;
     uint64_t reserved[10];
 } dk_file_options;

@@ -69,3 +69,25 @@ def test_other_writes_go_on(tmp_path):
     cdask.compute(rows.to_csv(tmp_path / "8.csv", single_file=True, index=False, compute=False))
     rows.to_csv(f"{tmp_path}/all-*.csv", index=False)
     assert len(dd.read_csv(f"{tmp_path}/*.csv")) == 4 * len(TABLE)
+
+
+@pytest.mark.parametrize("kind, options", [("csv", {"index": False}), ("json", {})])
+@pytest.mark.parametrize("change, expected", [
+    (lambda rows: rows.sort_values("x"), [1, 2, 3, 4, 5, 6]), (lambda rows: rows.partitions[[2, 1, 0]], [2, 1, 4, 3, 6, 5]),
+    (lambda rows: rows.assign(x=rows.x - rows.x.max()), [0, -1, -2, -3, -4, -5]),
+    (lambda rows: rows.assign(x=rows.x.cumsum()), [6, 11, 15, 18, 20, 21])], ids=["sort", "reverse", "scalar", "cumsum"])
+def test_delayed_files_that_need_each_other(tmp_path, kind, options, change, expected):
+    read, write, pattern = getattr(dd, f"read_{kind}"), getattr(dd, f"to_{kind}"), f"{tmp_path}/*.{kind}"
+    write(dd.from_pandas(pd.DataFrame({"x": [6, 5, 4, 3, 2, 1]}), npartitions=3), pattern, **options)
+    for file in write(change(read(pattern)), pattern, compute=False, **options):
+        file.compute()
+    assert read(pattern).x.compute().tolist() == expected
+
+
+def test_other_delayed_files_stay_lazy(tmp_path):
+    dd.from_pandas(TABLE, npartitions=3).to_csv(pattern := f"{tmp_path}/*.csv", index=False)
+    rows = dd.read_csv(pattern)
+    for path in tmp_path.glob("*.csv"):
+        path.unlink()  # so that any computation fails
+    assert len(rows[rows.x > 0].to_csv(pattern, compute=False)) == 3
+    assert len(rows.partitions[[1, 0]].to_csv(f"{tmp_path}/new/*.csv", compute=False)) == 2

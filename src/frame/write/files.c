@@ -183,6 +183,8 @@ dk_frame dk_to_files(dk_frame frame, dk_names paths, const dk_file_options *opti
     }
     if (status == DK_OK && place_files(&paths, &plan, &arena) != DK_OK)
         status = error_nomem(&err);
+    if (status == DK_OK && plan.file.check_inputs == INT64_MIN && paths.count > 1)
+        status = inputs_refuse_crossed(frame, paths, &arena, &err);
     if (status == DK_OK && fs_is_url(plan.target))
         status = storage_find(arena.memory, &plan.storage, &err);
     dk_frame written = status == DK_OK

@@ -169,6 +169,62 @@ dk_status inputs_refuse_replaced(dk_frame frame, struct write_plan *plan, const 
     return status == DK_ENOMEM ? error_nomem(err) : status;
 }
 
+/* ---- one by one ---- */
+
+struct crossing {
+    const char **by_partition;
+    dk_names written; /* the same, sorted */
+    size_t ninputs;
+    bool has_written; /* an input is written, */
+    bool has_moved;   /* and by a partition with another number */
+};
+
+static const char *real_name(const char *path, struct fs_path *room)
+{
+    enum fs_kind kind = FS_NONE;
+    return without_scheme(fs_resolve(path, room, &kind) == 0 ? room->text : path);
+}
+
+static dk_status cross_file(void *self, const char *path)
+{
+    struct crossing *crossing = self;
+    struct fs_path room;
+    const char *name = real_name(path, &room);
+    size_t at = crossing->ninputs++;
+    if (sorted_names_have(crossing->written, name)) {
+        crossing->has_written = true;
+        crossing->has_moved |=
+            at >= crossing->written.count || strcmp(crossing->by_partition[at], name) != 0;
+    }
+    return DK_OK;
+}
+
+static dk_status cross_source(void *self, struct source *source)
+{
+    return origins_visit_files(source, cross_file, self);
+}
+
+dk_status inputs_refuse_crossed(dk_frame frame, dk_names paths, struct arena *arena, dk_error *err)
+{
+    struct fs_path room;
+    size_t count = paths.count;
+    const char **names = arena_alloc(arena, 2 * count * sizeof(*names));
+    if (!names)
+        return error_nomem(err);
+    for (size_t i = 0; i < count; i++)
+        if (!(names[i] = names[count + i] = arena_strdup(arena, real_name(paths.names[i], &room))))
+            return error_nomem(err);
+    struct crossing crossing = {.by_partition = names, .written = sorted(names + count, count)};
+    if (origins_visit_sources(frame, cross_source, &crossing) != DK_OK)
+        return error_nomem(err);
+    if (!crossing.has_written || (!crossing.has_moved && crossing.ninputs == count &&
+                                  origins_are_apart(frame.expression, true)))
+        return DK_OK;
+    return error_set(err, DK_ENOTSUP,
+                     "to_files: a file is an input of other partitions, so the files cannot be "
+                     "written one by one: persist the rows first");
+}
+
 /* ---- checking ---- */
 
 dk_status inputs_check(dk_value inputs, const struct write_plan *plan, const char **names,

@@ -19,6 +19,10 @@ dk_status inputs_find(dk_frame frame, const struct write_plan *plan, const char 
  * sets `has_hidden_inputs`.   Errors: DK_EIO (it may replace an input), those of storage_call(). */
 dk_status inputs_refuse_replaced(dk_frame frame, struct write_plan *plan, const char **names,
                                  size_t count, dk_error *err) DK_NODISCARD;
+/* For files that may be committed one by one, at the absolute `paths`.
+ * Errors: DK_ENOTSUP (one may be an input of another's partition), DK_ENOMEM. */
+dk_status inputs_refuse_crossed(dk_frame frame, dk_names paths, struct arena *arena,
+                                dk_error *err) DK_NODISCARD;
 /* Whether the files `names`, which get sorted, replace the inputs, perhaps as old_pieces.h says.
  * Errors: DK_EINVAL. */
 dk_status inputs_check(dk_value inputs, const struct write_plan *plan, const char **names,

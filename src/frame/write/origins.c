@@ -47,6 +47,22 @@ dk_status origins_visit_sources(dk_frame frame, source_visitor visit, void *self
     return status;
 }
 
+bool origins_are_apart(const struct dk_expression *expression, bool may_call)
+{
+    const struct rowset *rows = expression->rows;
+    for (int32_t i = 0; i < expression->ncolumns; i++) {
+        if (expression->columns[i]->depth > rows->depth)
+            return false;
+    }
+    for (; rows->kind == ROWS_FILTER; rows = rows->left) {
+        if (rows->column->depth > rows->left->depth)
+            return false;
+    }
+    if (rows->kind == ROWS_MAP)
+        return may_call && rows->call->nlazy == 1 && origins_are_apart(rows->call->lazy[0], true);
+    return rows->kind == ROWS_SOURCE;
+}
+
 /* ---- files ---- */
 
 /* Files of one source mostly share their folder, which is resolved once. */

@@ -15,6 +15,9 @@ dk_status origins_visit_sources(dk_frame frame, source_visitor visit, void *self
 /* The files that it reads, or that it declares: see `check_inputs` in cdask/files.h. */
 dk_status origins_visit_files(struct source *source, path_visitor visit, void *self) DK_NODISCARD;
 
+/* Whether each partition is made of one of the source's alone. `may_call` allows functions of the
+ * program. */
+bool origins_are_apart(const struct dk_expression *expression, bool may_call);
 /* Whether the rows are persisted, or come from functions such as those of from_map(). */
 bool origins_are_hidden(const struct source *source);
 

@@ -3,6 +3,7 @@
 #include "column/logical/annotation.h"
 #include "frame/expr/build.h"
 #include "frame/ops/repartition/pieces.h"
+#include "frame/write/origins.h"
 #include "frame/write/precisions.h"
 #include "frame/write/tasks.h"
 #include "graph/task_parallel.h"
@@ -168,25 +169,6 @@ dk_status encode_partition(dk_task *task, const dk_value *args, size_t nargs, dk
 
 /* ---- the file ---- */
 
-/* Whether each partition is made of one of the source's alone. If not, all are computed before any
- * is written, as they would be made again for each of them. `may_call` allows functions of the
- * program, which must not run twice. */
-static bool are_apart(const struct dk_expression *expression, bool may_call)
-{
-    const struct rowset *rows = expression->rows;
-    for (int32_t i = 0; i < expression->ncolumns; i++) {
-        if (expression->columns[i]->depth > rows->depth)
-            return false;
-    }
-    for (; rows->kind == ROWS_FILTER; rows = rows->left) {
-        if (rows->column->depth > rows->left->depth)
-            return false;
-    }
-    if (rows->kind == ROWS_MAP)
-        return may_call && rows->call->nlazy == 1 && are_apart(rows->call->lazy[0], true);
-    return rows->kind == ROWS_SOURCE;
-}
-
 struct saving {
     dk_frame frame;
     const dk_file_options *options;
@@ -260,7 +242,9 @@ static bool needs_precisions(const struct saving *saving)
 
 static dk_status compute_into_file(struct saving *saving, dk_error *err)
 {
-    bool persists = !are_apart(saving->frame.expression, !needs_precisions(saving));
+    /* Shared work would be repeated for each window, and the program's functions must not run
+     * twice. */
+    bool persists = !origins_are_apart(saving->frame.expression, !needs_precisions(saving));
     if (persists)
         DK_TRY(dk_persist(&saving->frame, 1, &saving->compute, &saving->frame));
     dk_frame kept = saving->frame;

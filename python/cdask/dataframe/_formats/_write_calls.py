@@ -20,6 +20,7 @@ from ._storage import is_url, with_current_storage
 
 # What writes a file: the library's options, and an encoder where these are not enough.
 Format = tuple[Any, Encoder | None]
+ONE_BY_ONE = -2**63  # as `check_inputs`
 
 
 def local_path(path: Any) -> Any:
@@ -129,4 +130,10 @@ class DelayedWrite:
 
 
 def delayed_files(rows: Any, paths: Sequence[Any], format_of: Callable[[int], Format]) -> list[Any]:
+    """Any scheduler may run these in any order, so no partition may still need a file that another one replaces."""
+    try:
+        lazy_files(rows, paths, format_of(0), ONE_BY_ONE)
+    except NotImplementedError:
+        rows = rows.persist()
+        len(rows)  # a cluster is still reading
     return list(map(DelayedWrite(rows, paths, format_of).file, range(len(paths))))
