@@ -7,6 +7,7 @@
 #include "column/kernels/cast/category.h"
 #include "column/verify.h"
 #include "io/csv.h"
+#include "io/last_line.h"
 #include "io/remote/listing.h"
 #include "io/remote/upload.h"
 
@@ -258,11 +259,24 @@ static dk_status check_schema(const struct target *target, const dk_table *other
     return DK_OK;
 }
 
+/* Only an encoder knows the line breaks of its bytes. The end of a compressed file would cost every
+ * append a pass over all of it. */
+static dk_status end_last_line(struct target *target, dk_error *err)
+{
+    const dk_file_options *options = target->options;
+    bool is_open = false;
+    if (options->mode && *options->mode == 'a' && target->type != &bytes_target &&
+        codec_of(target->type, target->path, options) == TEXT_PLAIN)
+        DK_TRY(last_line_is_open(target->memory, target->path, &is_open, err));
+    return is_open ? target_write(target, "\n", 1, err) : DK_OK;
+}
+
 dk_status target_put(struct target *target, const struct encoded *rows, dk_error *err)
 {
     const struct target_type *type = target->type;
     if (!target->schema) {
         target->schema = dk_table_ref(rows->schema);
+        DK_TRY(end_last_line(target, err));
         if (is_zip(target))
             DK_TRY(write_zip_end(target, true, err));
         if (type->begin)

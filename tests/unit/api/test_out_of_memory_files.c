@@ -86,6 +86,25 @@ static dk_status writing_partitions(dk_context *dk, struct trial *trial)
     return status;
 }
 
+static dk_status appending_to_open_line(dk_context *dk, struct trial *trial)
+{
+    char path[sizeof(trial->days.folder) + 16], start[4] = "";
+    const dk_file_options append = {.mode = "a", .check_inputs = INT64_MIN};
+    dk_frame frame;
+    snprintf(path, sizeof path, "%s/open.json", trial->days.folder);
+    DK_TRY(foreign_frame(dk, "at", 2, &frame));
+    DK_TRY(built(dk_to_files(frame, DK_NAMES(path, "other.json"), &append)));
+    FILE *file = fopen(path, "w");
+    assert_true(file && fputs("{}", file) >= 0 && fclose(file) == 0);
+    dk_status status =
+        dk_to_file(frame, path, &append, &(dk_compute_options){.scheduler = "sync"}, NULL, NULL);
+    file = fopen(path, "r");
+    assert_true(file && fgets(start, sizeof start, file) && fclose(file) == 0);
+    assert_string_equal(start, status == DK_OK ? "{}\n" : "{}");
+    unlink(path);
+    return status;
+}
+
 /* Whole numbers in one file and floats in the other, of one column. */
 static dk_status uniting_types(dk_context *dk, struct trial *trial)
 {
@@ -151,6 +170,7 @@ static const struct scenario scenarios[] = {
     {"writing_one_file", writing_one_file},
     {"writing_categories", writing_categories},
     {"writing_partitions", writing_partitions},
+    {"appending_to_open_line", appending_to_open_line},
     {"uniting_types", uniting_types},
     {"refusing", refusing},
 };

@@ -2,12 +2,10 @@
 tasks, and stages and commits the bytes as it does its own."""
 from __future__ import annotations
 
-import codecs
 import contextlib
 import io
 import json
 import os
-import sys
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
@@ -20,7 +18,9 @@ from ... import _abi, _arrow, _carried, _labels, _logical, _nested, _tasks, _val
 from ..._pandas_versions import IS_PANDAS_2
 from ..._uuids import UUID
 from .._calls._stored_values import with_json_values
+from .._support._typed import with_columns
 from .._types._nullable import Restored, restoring, types_with_labels
+from ._file_ends import Start, TextFormat, without_mark
 from ._file_types import with_intervals
 from ._given_schema import as_field, as_optional
 from ._storage import open_file
@@ -89,12 +89,6 @@ def compression_for(compression: Any, path: bytes) -> Any:
     return settings
 
 
-def without_mark(encoding: str) -> str:
-    """The encoding that goes on after a byte order mark."""
-    name = codecs.lookup(encoding).name
-    return "utf-8" if name == "utf-8-sig" else f"{name}-{sys.byteorder[0]}e" if name in ("utf-16", "utf-32") else encoding
-
-
 def as_strings(values: Any, precision: str) -> Any:
     """Naive timestamps and durations as pandas writes them in a column that needs this precision."""
     if precision not in UNITS or not isinstance(values.dtype, np.dtype) or values.dtype.kind not in "mM":
@@ -117,12 +111,12 @@ def with_precisions(part: Any, precisions: str, has_index: bool) -> pd.DataFrame
 
 
 class CsvEncoder(Encoder):
-    """`options` are those of pandas. `first_only`: later partitions get no header. `has_mark`: whether the first partition, and
-    whether the others, begin with the byte order mark of the encoding."""
+    """`options` are those of pandas. `first_only`: later partitions get no header. `start` is that of a single file, which
+    workers need not see; None: each partition has a file."""
 
-    def __init__(self, rows: Any, options: dict[str, Any], first_only: bool, has_mark: tuple[bool, bool]) -> None:
+    def __init__(self, rows: Any, options: dict[str, Any], first_only: bool, text: TextFormat, start: Start | None) -> None:
         super().__init__(rows)
-        self.options, self.first_only, self.has_mark = options, first_only, has_mark
+        self.options, self.first_only, self.text, self.start = options, first_only, text, start
         self.columns = rows.columns if hasattr(rows, "columns") else None
 
     def encode(self, part: Any, piece: Piece) -> bytes:
@@ -130,15 +124,18 @@ class CsvEncoder(Encoder):
         options["compression"] = compression_for(options["compression"], piece.path)
         if piece.partition and self.first_only:
             options["header"] = False
-        if not self.has_mark[piece.partition > 0]:
-            options["encoding"] = without_mark(options["encoding"])
+        if self.start and piece.partition:
+            start = Start(without_mark(self.start.encoding))
+        else:
+            start = self.start or self.text.start_in(os.fsdecode(piece.path))
+        options["encoding"] = start.encoding
         part = part if self.columns is None else part.set_axis(self.columns, axis=1)
         if piece.precisions:
             part = with_precisions(part, piece.precisions, bool(options.get("index", True)))
         # pandas chooses the form of timestamps anew for each chunk.
         options["chunksize"] = options.get("chunksize") or (max(len(part), 1) if has_times(part) else None)
         part.to_csv(out, **options)
-        return out.getvalue()
+        return start.line_break + out.getvalue()
 
 
 def has_times(part: Any) -> bool:
@@ -167,19 +164,20 @@ def for_json(rows: Any, options: dict[str, Any]) -> Any:
 
 
 class JsonEncoder(Encoder):
-    """`options` are those of pandas. `codec` is the encoding with its handling of errors; None: strict UTF-8."""
+    """`options` are those of pandas. `errors` is as in open()."""
 
-    def __init__(self, rows: Any, options: dict[str, Any], codec: tuple[str, str] | None) -> None:
+    def __init__(self, rows: Any, options: dict[str, Any], text: TextFormat, errors: str) -> None:
         super().__init__(rows)
-        self.options, self.codec = options, codec
+        self.options, self.text, self.errors = options, text, errors
 
     def encode(self, part: Any, piece: Piece) -> bytes:
         out, options = io.BytesIO(), {**self.options, "compression": None}
         compression = compression_for(self.options["compression"], piece.path)
+        start = self.text.start_in(os.fsdecode(piece.path))
         with get_handle(out, "wb", compression=compression, is_text=False) as opened:
             if len(part) or not options["lines"]:  # pandas would write an empty line
-                opened.handle.write(for_json(part, options).to_json(**options).encode(*self.codec or ()))
-        return out.getvalue()
+                opened.handle.write(for_json(part, options).to_json(**options).encode(start.encoding, self.errors))
+        return start.line_break + out.getvalue()
 
 
 # ---- Parquet, Feather and ORC ----
@@ -236,7 +234,7 @@ class ArrowEncoder(MapEncoder):
         """The library gives a RangeIndex where no index is to be written."""
         rows = with_intervals(part.to_frame() if isinstance(part, pd.Series) else part, self.objects)
         rows = rows if self.axis is None else rows.rename_axis(columns=self.axis)
-        table = pa.Table.from_pandas(rows, preserve_index=None if isinstance(rows.index, pd.RangeIndex) else True)
+        table = table_beside_keys(rows, [name for name in rows.index.names if name in self.names and name not in rows.columns])
         declared = [*(self.columns.get(name) for name in table.column_names[:rows.shape[1]]), *self.levels]
         for i, (field, of) in enumerate(zip(table.schema, declared)):
             if of is None and pa.types.is_dictionary(field.type):
@@ -247,6 +245,16 @@ class ArrowEncoder(MapEncoder):
             else:
                 table = table.set_column(i, field.with_type(column.type), column)
         return with_plain_notes(table, [of is not None and not pa.types.is_dictionary(of) for of in declared])
+
+
+def table_beside_keys(rows: pd.DataFrame, keys: list[Any]) -> pa.Table:
+    """`keys` are those of partition_on that are named like an index level. pyarrow renames the level only if it sees them."""
+    if not keys or isinstance(rows.index, pd.RangeIndex):
+        return pa.Table.from_pandas(rows, preserve_index=None if isinstance(rows.index, pd.RangeIndex) else True)
+    table, names = pa.Table.from_pandas(with_columns(rows, dict.fromkeys(keys, False)), preserve_index=True), set(map(str, keys))
+    notes = table.schema.pandas_metadata
+    notes["columns"] = [noted for noted in notes["columns"] if noted["field_name"] not in names]
+    return table.drop_columns(list(names)).replace_schema_metadata({b"pandas": json.dumps(notes)})
 
 
 def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:

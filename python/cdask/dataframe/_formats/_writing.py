@@ -16,7 +16,8 @@ from ..._ignored import warn_of_unused
 from ..._warnings import advise
 from ...delayed import delayed
 from .._types._nullable import with_plain_times
-from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, for_json, needs_encoder, without_mark
+from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, for_json, needs_encoder
+from ._file_ends import TextFormat
 from ._file_systems import with_storage
 from ._hdf import discard_hdf, hdf_writes
 from ._sql_writing import SqlWriting
@@ -66,9 +67,8 @@ def text_options(name: str, mode: str, compression: Any) -> tuple[Any, Any]:
     return options, None if is_native else compression
 
 
-def csv_format(rows: Any, given: dict[str, Any], mode: str, first_only: bool, has_mark: tuple[bool, bool],
-               is_single: bool) -> Format:
-    """`given` are options of pandas; the rest as of CsvEncoder."""
+def csv_format(rows: Any, given: dict[str, Any], mode: str, first_only: bool, single_path: Any = None) -> Format:
+    """`given` are options of pandas. `single_path` is a file that is about to get all partitions."""
     rest = {key: value for key, value in given.items() if value is not None}
     options, compression = text_options("csv", mode, rest.pop("compression", None))
     sep, missing = rest.pop("sep", ","), rest.pop("na_rep", "")
@@ -76,26 +76,29 @@ def csv_format(rows: Any, given: dict[str, Any], mode: str, first_only: bool, ha
     options.no_index = not index
     is_plain = rest.pop("encoding").lower() in ("utf-8", "utf8") and not rest and compression is None
     is_plain = is_plain and isinstance(sep, str) and len(sep.encode()) == 1 and sep not in "\"\r\n" and isinstance(missing, str)
-    if is_plain and isinstance(header, bool) and (is_single or not first_only) and not needs_encoder(rows):
+    if is_plain and isinstance(header, bool) and (single_path or not first_only) and not needs_encoder(rows):
         options.sep, options.no_header, options.na_rep = sep.encode(), not header, missing.encode()
         return options, None
     if given.get("date_format") is not None:  # which is one form already
         options.format = None
-    return options, CsvEncoder(rows, {**given, "compression": compression}, first_only, has_mark)
+    text = TextFormat(given["encoding"], given.get("lineterminator") or os.linesep, mode == "a", bool(given["compression"]))
+    start = text.start_in(single_path) if single_path else None
+    return options, CsvEncoder(rows, {**given, "compression": compression}, first_only, text, start)
 
 
-def json_format(rows: Any, given: dict[str, Any], mode: str, codec: tuple[str, str] | None) -> Format:
-    """`given` are options of pandas; `codec` as of JsonEncoder."""
+def json_format(rows: Any, given: dict[str, Any], mode: str, encoding: str, errors: str) -> Format:
+    """`given` are options of pandas."""
     rest = {key: value for key, value in given.items() if value is not None}
     options, compression = text_options("json", mode, rest.pop("compression", None))
     digits, unit = rest.pop("double_precision", 10), rest.pop("date_unit", "ms")
     is_plain = rest.pop("lines", False) is True and rest.pop("orient") == "records" and rest.pop("force_ascii", True) is True
     is_plain = is_plain and rest.pop("date_format", "epoch") == "epoch" and unit in ("s", "ms", "us", "ns") and not rest
-    is_plain = is_plain and codec is None
+    is_plain = is_plain and codecs.lookup(encoding).name == "utf-8" and errors == "strict"
     if is_plain and digits in range(1, 16) and compression is None and hasattr(rows, "columns") and not needs_encoder(rows, True):
         options.double_precision, options.force_ascii, options.date_unit = digits, True, unit.encode()
         return options, None
-    return options, JsonEncoder(rows, {**given, "compression": compression}, codec)
+    text = TextFormat(encoding, "\n", mode == "a", bool(given["compression"]))
+    return options, JsonEncoder(rows, {**given, "compression": compression}, text, errors)
 
 
 def has_bytes(path: Any) -> bool:
@@ -108,10 +111,9 @@ def write_csv_file(rows: Any, path: Any, given: dict[str, Any], mode: str, optio
     mode = mode_of("to_csv", mode, given["compression"], [path])
     if options is None or is_pandas_archive(given["compression"]):
         rows = rows.repartition(npartitions=1)
-    how = csv_format(rows, given, mode, True, (not (mode == "a" and has_bytes(path)), False), True)
     if options is None:
-        return delayed_files(rows, [path], lambda _: how)
-    write_file(rows, path, how, options)
+        return delayed_files(rows, [path], lambda _: csv_format(rows, given, mode, False))
+    write_file(rows, path, csv_format(rows, given, mode, True, path), options)
     return [path]
 
 
@@ -199,7 +201,8 @@ class Writing(SqlWriting):
         cases: another program may have the file open, another user owns it, or it is larger than both 16 MiB and the new data.
 
         With ``compute=False``, delayed objects that are passed to the same :func:`cdask.compute` call are committed together.
-        Otherwise each file is committed separately.
+        Otherwise each file is committed separately. So if a file is an input of other partitions, as after a sort, this call
+        already computes the rows and keeps them, as :meth:`persist` does.
         """
         rows: Any = self
         if filename is None:
@@ -225,9 +228,7 @@ class Writing(SqlWriting):
 
         given["compression"] = compression_of(paths, compression)
         mode = mode_of("to_csv", mode, given["compression"], paths)
-        has_mark = not (mode == "a" and any(map(has_bytes, paths)))
-        return write_files(rows, filename, paths,
-                           lambda i: csv_format(rows, given_from(i), mode, first_only, (has_mark, has_mark), False), options)
+        return write_files(rows, filename, paths, lambda i: csv_format(rows, given_from(i), mode, first_only), options)
 
     @with_storage
     def to_json(self, url_path: Any = None, orient: str = "records", lines: bool | None = None, storage_options: Any = None,
@@ -275,7 +276,6 @@ class Writing(SqlWriting):
         if url_path is None:
             given = {"orient": orient, "lines": bool(lines), **kwargs}
             return for_json(with_plain_times(rows).compute(**compute_kwargs or {}), given).to_json(**given)
-        codec = None if codecs.lookup(encoding).name == "utf-8" and errors == "strict" else (encoding, errors)
         mode, options = kwargs.pop("mode", "w"), (compute_kwargs or {}) if compute else None
         given = {"orient": orient, "lines": orient == "records" if lines is None else lines, "compression": compression, **kwargs}
         paths = paths_of(url_path, rows.npartitions, name_function, "to_json", "a" in mode)
@@ -283,11 +283,9 @@ class Writing(SqlWriting):
         mode = mode_of("to_json", mode, given["compression"], paths)
         if mode == "a" and not given["lines"]:
             raise ValueError("mode='a' (append) is only supported when lines is True and orient is 'records'")
-        if codec and mode == "a" and any(map(has_bytes, paths)):
-            codec = without_mark(encoding), errors
         if hasattr(rows, "columns") and given.get("date_format") in (None, "epoch") and orient != "table":
             rows = with_epochs(rows, given.get("date_unit", "ms"))
-        return write_files(rows, url_path, paths, lambda _: json_format(rows, given, mode, codec), options)
+        return write_files(rows, url_path, paths, lambda _: json_format(rows, given, mode, encoding, errors), options)
 
     @with_storage
     def to_feather(self, path: Any, compression: str | None = "lz4", chunksize: int | None = None, *, stream: bool = False,
