@@ -14,9 +14,10 @@ static struct word bytes_at(struct flat_in *in, uint64_t table, unsigned place)
     return (struct word){nbytes ? in->bytes + at : "", nbytes};
 }
 
-/* Damaged metadata is left out, as the reader ignores it. */
+/* Damaged metadata is left out, as the reader ignores it. `pandas`, unless NULL, replaces the
+ * stored value of that key. */
 static void copy_metadata(struct schema_tree *tree, struct flat_in in, uint64_t table,
-                          unsigned place, struct ArrowSchema *out)
+                          unsigned place, const char *pandas, struct ArrowSchema *out)
 {
     uint32_t count;
     uint64_t list = flat_items(&in, table, place, 4, &count);
@@ -25,6 +26,8 @@ static void copy_metadata(struct schema_tree *tree, struct flat_in in, uint64_t 
         uint64_t pair = flat_follow(&in, list + 4 * (uint64_t)i);
         pairs[i].key = bytes_at(&in, pair, 0);
         pairs[i].value = bytes_at(&in, pair, 1);
+        if (pandas && word_equal(pairs[i].key, (struct word){"pandas", strlen("pandas")}))
+            pairs[i].value = (struct word){pandas, strlen(pandas)};
     }
     if (pairs && !in.is_damaged)
         schema_tree_set_metadata(tree, out, pairs, count);
@@ -83,7 +86,7 @@ void ipc_build_field(struct schema_tree *tree, const struct ipc_schema *schema,
         build_children(tree, schema, field->children, field->nchildren, out);
     if (field->has_words)
         schema_tree_make_dictionary(tree, out, field->type.format, field->is_ordered);
-    copy_metadata(tree, schema->in, field->table, FIELD_METADATA, out);
+    copy_metadata(tree, schema->in, field->table, FIELD_METADATA, NULL, out);
 }
 
 static dk_status export_contents(struct memory *memory, const struct ipc_schema *schema,
@@ -94,7 +97,7 @@ static dk_status export_contents(struct memory *memory, const struct ipc_schema 
     if (!tree)
         return DK_ENOMEM;
     build_children(tree, schema, schema->fields, schema->nfields, &root);
-    copy_metadata(tree, schema->in, schema->table, SCHEMA_METADATA, &root);
+    copy_metadata(tree, schema->in, schema->table, SCHEMA_METADATA, schema->pandas, &root);
     return schema_tree_export(tree, &root, out);
 }
 

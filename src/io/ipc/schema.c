@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "column/nested/type.h"
 #include "io/arrow/logical.h"
+#include "io/index_names.h"
 
 /* The numbers of the types in the format. */
 enum {
@@ -313,6 +314,21 @@ static dk_status read_field(struct arena *arena, struct flat_in *in, uint64_t fi
     return read_children(arena, in, field, places, out);
 }
 
+static dk_status repair_index_names(struct arena *arena, struct ipc_schema *schema)
+{
+    struct word pandas = {schema->pandas, strlen(schema->pandas)};
+    struct stored_names names = {.count = schema->nfields};
+    if (!(names.all = arena_alloc(arena, (size_t)names.count * sizeof(*names.all))))
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < names.count; i++)
+        names.all[i] = schema->fields[i].name;
+    DK_TRY(index_names_repair(arena, names, &pandas));
+    for (int32_t i = 0; pandas.bytes != schema->pandas && i < names.count; i++)
+        schema->fields[i].name = names.all[i];
+    schema->pandas = pandas.bytes;
+    return DK_OK;
+}
+
 dk_status ipc_schema_read(struct arena *arena, struct flat_in *in, uint64_t table,
                           struct ipc_schema *out)
 {
@@ -334,5 +350,5 @@ dk_status ipc_schema_read(struct arena *arena, struct flat_in *in, uint64_t tabl
     out->nbuffers = places.buffer;
     if (!in->is_damaged)
         out->pandas = find_metadata(in, table, 2, "pandas");
-    return DK_OK;
+    return out->pandas && !in->is_damaged ? repair_index_names(arena, out) : DK_OK;
 }

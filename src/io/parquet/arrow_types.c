@@ -3,6 +3,7 @@
  */
 #include "column/time_type.h"
 #include "io/arrow/import.h"
+#include "io/index_names.h"
 #include "io/ipc/contents.h"
 #include "io/ipc/nested.h"
 #include "io/parquet/base64.h"
@@ -42,9 +43,10 @@ static dk_status describe_nested(struct arena *arena, const struct parquet_field
 }
 
 /* A schema that makes no sense has no fields. */
-static dk_status read_schema(struct arena *arena, struct parquet_bytes arrow,
+static dk_status read_schema(struct parquet_footer *footer, struct parquet_bytes arrow,
                              struct ipc_schema *schema)
 {
+    struct arena *arena = &footer->arena;
     struct ipc_head head = {.kind = 0};
     char *bytes = arena_alloc(arena, arrow.nbytes + 1);
     *schema = (struct ipc_schema){.nfields = 0};
@@ -55,13 +57,17 @@ static dk_status read_schema(struct arena *arena, struct parquet_bytes arrow,
         return DK_OK;
     DK_TRY(ipc_schema_read(arena, &head.in, head.table, schema));
     schema->nfields = head.in.is_damaged ? 0 : schema->nfields;
+    /* This schema does not know the Hive keys, for which the footer may have renamed a level. */
+    for (int32_t i = 0; schema->nfields == footer->nfields && i < schema->nfields; i++)
+        if (index_name_is_generated(footer->fields[i].element->name))
+            schema->fields[i].name = footer->fields[i].element->name;
     return DK_OK;
 }
 
 dk_status parquet_arrow_read(struct parquet_footer *footer, struct parquet_bytes arrow)
 {
     struct ipc_schema schema;
-    DK_TRY(read_schema(&footer->arena, arrow, &schema));
+    DK_TRY(read_schema(footer, arrow, &schema));
     for (int32_t i = 0; i < schema.nfields; i++) {
         const struct parquet_field *field = parquet_footer_find(footer, schema.fields[i].name, i);
         if (field && field->is_nested)
@@ -74,7 +80,7 @@ dk_status parquet_arrow_read(struct parquet_footer *footer, struct parquet_bytes
 
 dk_status parquet_arrow_schema(struct parquet_footer *footer, struct ipc_schema *out)
 {
-    return read_schema(&footer->arena, footer->arrow, out);
+    return read_schema(footer, footer->arrow, out);
 }
 
 dk_status parquet_arrow_types(struct parquet_footer *footer, struct nested_type **types)

@@ -5,6 +5,7 @@
 
 #include "io/arrow/logical.h"
 #include "io/arrow/nested.h"
+#include "io/index_names.h"
 #include "io/ipc/export_schema.h"
 #include "io/parquet/elements.h"
 #include "io/parquet/nested.h"
@@ -179,6 +180,17 @@ static bool is_pandas_key(struct word key)
     return key.nbytes == strlen("pandas") && memcmp(key.bytes, "pandas", key.nbytes) == 0;
 }
 
+static void note_index_names(struct schema_tree *tree, const struct parquet_footer *footer,
+                             struct word *pandas)
+{
+    struct stored_names names = {.count = footer->nfields};
+    if (!(names.all = schema_tree_alloc(tree, (size_t)names.count * sizeof(*names.all))))
+        return;
+    for (int32_t i = 0; i < names.count; i++)
+        names.all[i] = footer->fields[i].element->name;
+    tree->failed |= index_names_repair(&tree->arena, names, pandas) != DK_OK;
+}
+
 /* Some writers keep pandas' metadata inside ARROW:schema alone; `pandas` may be NULL. */
 static void copy_metadata(struct schema_tree *tree, const struct parquet_footer *footer,
                           const char *pandas, struct ArrowSchema *root)
@@ -193,8 +205,10 @@ static void copy_metadata(struct schema_tree *tree, const struct parquet_footer 
         return;
     for (size_t i = 0; i < count && !in.overrun; i++) {
         pairs[i] = take_pair(&in);
-        if (!in.overrun && is_pandas_key(pairs[i].key))
+        if (!in.overrun && is_pandas_key(pairs[i].key)) {
+            note_index_names(tree, footer, &pairs[i].value);
             pandas = NULL;
+        }
     }
     if (pandas)
         pairs[count++] = (struct metadata_pair){word_of("pandas"), word_of(pandas)};

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "io/foreign.h"
+#include "io/index_names.h"
 #include "io/parquet/elements.h"
 #include "io/parquet/footer_cache.h"
 #include "io/parquet/nested.h"
@@ -88,6 +89,23 @@ const struct parquet_field *parquet_footer_find(const struct parquet_footer *foo
             return &footer->fields[at];
     }
     return NULL;
+}
+
+static dk_status repair_index_names(struct parquet_footer *footer, struct parquet_bytes *pandas)
+{
+    struct word notes = {pandas->data, pandas->nbytes};
+    const char **names = arena_alloc(&footer->arena, (size_t)footer->nfields * sizeof(*names));
+    if (!names)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < footer->nfields; i++)
+        names[i] = footer->fields[i].element->name;
+    const struct stored_names stored = {
+        names, footer->nfields, {footer->partitioning.data, footer->partitioning.nbytes}};
+    DK_TRY(index_names_repair(&footer->arena, stored, &notes));
+    for (int32_t i = 0; notes.bytes != pandas->data && i < footer->nfields; i++)
+        footer->elements[footer->fields[i].element - footer->elements].name = names[i];
+    *pandas = (struct parquet_bytes){notes.bytes, notes.nbytes};
+    return DK_OK;
 }
 
 /* Nothing relies on the statistics of leaves inside lists. */
@@ -198,6 +216,8 @@ static dk_status parse_footer(struct parquet_footer *footer, struct parquet_byte
         parquet_find_legacy_calendar(footer, &notes.spark);
         status = find_fields(footer, &in);
     }
+    if (status == DK_OK && !in.overrun && notes.pandas.nbytes)
+        status = repair_index_names(footer, &notes.pandas);
     if (status == DK_OK && !in.overrun)
         check_statistics(footer, notes.created_by);
     if (status == DK_OK && !in.overrun)

@@ -8,6 +8,7 @@
 #include "io/output.h"
 #include "io/parquet.h"
 #include "io/parquet/compress.h"
+#include "io/parquet/hive.h"
 #include "io/parquet/write_append.h"
 #include "io/target.h"
 
@@ -338,6 +339,12 @@ static dk_status begin(struct writing *writing, dk_table *table, struct encoding
         writing->group_rows = options->group_rows;
     DK_TRY(parquet_codec_find(options->compression, &writing->codec, err));
     DK_TRY(parquet_columns_open(&writing->columns, table, hints.nullables, err));
+    for (size_t i = 0; i + 1 < options->metadata.count; i += 2) {
+        const char *key = options->metadata.names[i], *value = options->metadata.names[i + 1];
+        if (strcmp(key, HIVE_ENTRY_KEY) == 0 &&
+            parquet_rename_levels(&writing->columns, (struct word){value, strlen(value)}) != DK_OK)
+            return error_nomem(err);
+    }
     writing->columns.is_data_file = hints.is_data_file;
     if (hints.old_schema.nbytes)
         DK_TRY(parquet_store_like(&writing->columns, hints.old_schema, err));

@@ -60,6 +60,10 @@ struct parquet_columns {
 dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
                                const char *nullables, dk_error *err) DK_NODISCARD;
 void parquet_columns_close(struct parquet_columns *columns);
+/* Renames index levels as io/index_names.h says. Opening has done so, but knows no Hive keys.
+ * Errors: DK_ENOMEM. */
+dk_status parquet_rename_levels(struct parquet_columns *columns,
+                                struct word hive_entry) DK_NODISCARD;
 
 /* Gives column `i`, of a logical type, the values and the type that the file has.
  * (write_logical.c)   Errors: DK_EOVERFLOW, DK_ENOMEM. */

@@ -1,9 +1,8 @@
-#include <stdio.h>
-
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 #include "column/nested/annotation.h"
 #include "column/nested/values.h"
+#include "io/index_names.h"
 #include "io/parquet/write.h"
 
 static dk_status find_nested_type(struct arena *arena, const char *name,
@@ -44,30 +43,22 @@ static dk_status find_columns(struct parquet_columns *columns)
     return DK_OK;
 }
 
-static bool has_name(const struct parquet_out_column *columns, int32_t count, const char *name)
+dk_status parquet_rename_levels(struct parquet_columns *columns, struct word hive_entry)
 {
-    for (int32_t i = 0; i < count; i++)
-        if (strcmp(columns[i].name, name) == 0)
-            return true;
-    return false;
-}
-
-/* Readers refuse a file with two columns of one name. As in pyarrow, an index level whose name is
- * taken is stored like an unnamed one, and pandas' metadata keeps its name. */
-static dk_status rename_levels(struct parquet_columns *columns)
-{
-    for (int32_t level = 0; level < columns->nlevels; level++) {
-        int32_t at = columns->count - columns->nlevels + level, number = level;
-        struct parquet_out_column *column = &columns->all[at];
-        char name[32];
-        if (!has_name(columns->all, at, column->name))
-            continue;
-        do
-            (void)snprintf(name, sizeof(name), "__index_level_%d__", (int)number++);
-        while (has_name(columns->all, at, name));
-        column->level_name = column->name;
-        if (!(column->name = arena_strdup(&columns->arena, name)))
-            return DK_ENOMEM;
+    if (!columns->nlevels)
+        return DK_OK;
+    const char **names = arena_alloc(&columns->arena, (size_t)columns->count * sizeof(*names));
+    if (!names)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < columns->count; i++)
+        names[i] = columns->all[i].name;
+    const struct stored_names stored = {names, columns->count, hive_entry};
+    DK_TRY(index_names_choose(&columns->arena, stored, columns->nlevels));
+    for (int32_t i = 0; i < columns->count; i++) {
+        struct parquet_out_column *column = &columns->all[i];
+        if (names[i] != column->name && !column->level_name)
+            column->level_name = column->name;
+        column->name = names[i];
     }
     return DK_OK;
 }
@@ -121,7 +112,7 @@ dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
     if (status == DK_OK)
         status = find_columns(columns);
     if (status == DK_OK)
-        status = rename_levels(columns);
+        status = parquet_rename_levels(columns, (struct word){0});
     if (status == DK_OK) {
         mark_nullables(columns, nullables);
         return DK_OK;
