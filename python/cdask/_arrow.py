@@ -51,6 +51,8 @@ def record_batch(columns, index):
         names += [UNNAMED_LEVEL.format(i) if level.name is None else index_text(level.name) for i, level in enumerate(levels)]
         arrays += [array(level.to_series(), f"level {i} of the index") for i, level in enumerate(levels)]
         return pa.RecordBatch.from_arrays(arrays, names=names, metadata={"cdask.levels": str(len(levels))}), None
+    if is_numbered(index) and not arrays:  # a batch takes its length from its columns
+        return pa.RecordBatch.from_arrays([pa.nulls(len(index))], names=[UNNAMED]).select([]), None
     if is_numbered(index):
         return pa.RecordBatch.from_arrays(arrays, names=names), None
     names.append(UNNAMED if index.name is None else index_text(index.name))

@@ -1,4 +1,5 @@
 """read_orc and to_orc: stripes as partitions, as pandas reads the files."""
+import datetime
 from pathlib import Path
 
 import numpy as np
@@ -89,7 +90,8 @@ def write_each(folder, *files):
         orc.write_table(pa.table(columns), folder / f"{i}.orc")
 
 
-@pytest.mark.parametrize("files", [([2**60 + 1, 1], [-2**60 - 1, None]), ([2**60 + 1, None], [1, None], [2**60 + 3])])
+@pytest.mark.parametrize("files", [([2**60 + 1, 1], [-2**60 - 1, None]), ([2**60 + 1, None], [1, None], [2**60 + 3]),
+                                   ([1, None], [2**60 + 1]), ([None, 0], [2**60 + 1, None])])
 def test_large_integers_beside_nulls_keep_their_digits(tmp_path, files):
     write_each(tmp_path, *({"id": ids} for ids in files))
     assert pa.table(dd.read_orc(tmp_path))["id"].to_pylist() == [one for ids in files for one in ids]
@@ -104,3 +106,33 @@ def test_files_that_differ(tmp_path, options):
     assert df.n.compute().tolist() == [1, 1000, 3]
     assert df[df.tags.isna()].n.compute().tolist() == [3]
     assert dd.read_orc(tmp_path, columns=["new"], **options).new.isna().compute().tolist() == [True, True, False]
+
+
+def test_large_integer_outside_the_sample(tmp_path):
+    write_each(tmp_path, *[{"id": [1, None]}] * 7, {"id": [2**60 + 1]}, {"id": [1]})
+    with pytest.warns(UserWarning, match="7.orc: the large integers of column 'id' are rounded"):
+        assert dd.read_orc(tmp_path).compute().id.dtype == "float64"
+    assert dd.read_orc(tmp_path, meta={"id": "Int64"}).id.max().compute() == 2**60 + 1
+
+
+def test_no_columns(tmp_path):
+    write_each(tmp_path, {"n": [1, 2]}, {"n": [3]})
+    assert dd.read_orc(tmp_path, columns=[]).compute().shape == (3, 0)
+    assert dd.from_pandas(pd.DataFrame(index=range(3)), npartitions=2).compute().shape == (3, 0)
+
+
+def test_index_of_integers_with_nulls(tmp_path):
+    write_each(tmp_path, {"id": [1, None], "n": [1, 2]}, {"id": [2**60 + 1], "n": [3]})
+    assert pa.table(dd.read_orc(tmp_path, index="id").reset_index())["id"].to_pylist() == [1, None, 2**60 + 1]
+
+
+@pytest.mark.parametrize("index", [None, "day"])
+def test_far_date_in_a_late_file(tmp_path, index):
+    days = [datetime.date(2024, 1, 2), datetime.date(9999, 12, 31)]
+    write_each(tmp_path, *({"day": [day], "n": [1]} for day in days))
+    with pytest.raises(OverflowError, match="1.orc: column 'day' has the date 9999-12-31.*wide_times=True"):
+        dd.read_orc(tmp_path, index=index).compute()
+    assert dd.read_orc(tmp_path, index=index, wide_times=True).compute().reset_index().day.tolist() == days
+    assert dd.read_orc(tmp_path / "1.orc", index=index).compute().reset_index().day.tolist() == days[1:]
+    meta = dd.read_orc(tmp_path, index=index).head(0)
+    assert dd.read_orc(tmp_path, index=index, meta=meta, wide_times=True).compute().reset_index().day.tolist() == days

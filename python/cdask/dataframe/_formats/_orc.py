@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import datetime
 import glob
 import os
 import re
@@ -12,13 +13,14 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from ... import _abi, _arrow, _carried
+from ... import _abi, _arrow, _carried, _logical
 from ..._warnings import advise
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._expression._collections import Collection
-from .._functions._meta import example
+from .._functions._meta import as_meta, example
 from .._functions._user_meta import with_index_of
+from .._support._typed import with_columns
 from ._by_files import from_parts
 from ._encoders import OrcEncoder
 from ._file_systems import with_storage
@@ -30,6 +32,7 @@ from ._write_calls import files_like, lazy_files, local_path, path_when_written,
 
 # The path of a file, and the numbers of those of its stripes that a partition has; None: all.
 Stripes = tuple[str, Sequence[int] | None]
+SAMPLED_STRIPES = 8
 
 
 class Footer(NamedTuple):
@@ -40,7 +43,8 @@ class Footer(NamedTuple):
 
 @with_storage
 def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None = None, index: str | None = None,
-             split_stripes: Any = 1, aggregate_files: Any = None, storage_options: Any = None, meta: Any = None) -> Any:
+             split_stripes: Any = 1, aggregate_files: Any = None, storage_options: Any = None, meta: Any = None, *,
+             wide_times: bool = False) -> Any:
     """Reads ORC files with pyarrow.
 
     Follows :func:`dask.dataframe.read_orc`.
@@ -62,6 +66,9 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
         For URLs: credentials, the endpoint and other options of the file system.
     meta : DataFrame, optional
         An example of a partition. Default: the first one is read now.
+    wide_times : bool
+        Whether dates may lie outside 1677 to 2262. Default: only in columns that have such a date in the first partition, or in
+        `meta`. pyarrow reads no ORC timestamps outside that range.
 
     Returns
     -------
@@ -72,8 +79,30 @@ def read_orc(path: Any, engine: str = "pyarrow", columns: Sequence[str] | None =
     footers = list(map(footer_of, files))
     schema = common_schema(footers, None if columns is None else list(columns), index)
     parts = parts_of(footers, int(split_stripes or 0), bool(aggregate_files))
-    meta = example_of(parts, schema, index) if meta is None else meta
-    return from_parts(read_stripes, parts, meta, files=files, schema=schema, index=index)
+    floats: list[str] = []
+    if meta is None:
+        meta = example_of(parts, schema, index)
+        floats = [one.name for one in schema if one.type == pa.int64() and values_of(meta, one.name, index).dtype.kind == "f"]
+        large = dict.fromkeys(find_large_integers(footers, floats), 0)
+        meta, floats = with_values(meta, large, index), [name for name in floats if name not in large]
+    meta = as_meta(meta)
+    dates = [field.name for field in schema if pa.types.is_date(field.type) and field.name in (index, *meta)]
+    meta = with_values(meta, dict.fromkeys(dates, datetime.date.max), index) if wide_times else meta
+    narrow = [name for name in dates if has_narrow_dates(values_of(meta, name, index))]
+    return from_parts(read_stripes, parts, meta, files=files, schema=schema, index=index, narrow=narrow, floats=floats)
+
+
+def with_values(meta: pd.DataFrame, values: dict[str, Any], index: str | None) -> pd.DataFrame:
+    """The example with one value in all rows of these columns, which gives them its type."""
+    if values and not len(meta):
+        meta = pd.DataFrame({name: example(of) for name, of in meta.dtypes.items()}, range(2)).set_axis(
+            pd.Index(example(meta.index.dtype), name=meta.index.name))
+    meta = with_columns(meta, {name: value for name, value in values.items() if name != index})
+    return meta.set_axis(pd.Index([values[index]] * len(meta), name=index)) if index in values else meta
+
+
+def has_narrow_dates(values: Any) -> bool:
+    return pd.api.types.infer_dtype(values) == "date" and _logical.wide_type_of(values, are_dates=True) is None
 
 
 def footer_of(path: str) -> Footer:
@@ -116,6 +145,21 @@ def example_of(parts: list[list[Stripes]], schema: pa.Schema, index: str | None)
         dtype = type_made(of) if is_foreign(of) else _arrow.DATES if pa.types.is_date(of) else pa.array([], of).to_pandas().dtype
         rows[name] = pd.Series([b""] if _carried.is_objects(dtype) else example(dtype)).iloc[[0] * len(rows)].set_axis(rows.index)
     return rows
+
+
+def values_of(meta: pd.DataFrame, name: str, index: str | None) -> Any:
+    return meta.index if name == index else meta[name]
+
+
+def find_large_integers(footers: list[Footer], names: list[str]) -> list[str]:
+    """Those of the columns that floats would round, by a sample of the stripes. pyarrow does not give ORC's statistics."""
+    stripes = [(one, i) for one in footers if not set(names).isdisjoint(one.schema.names) for i in range(one.nstripes)]
+    found = []
+    for footer, i in stripes[::-(len(stripes) // SAMPLED_STRIPES + 1)]:
+        with open_orc(footer.path) as file:
+            stripe = file.read_stripe(i, columns=[name for name in names if name in footer.schema.names])
+        found += [name for name in stripe.schema.names if would_round(stripe[name])]
+    return found
 
 
 def parts_of(footers: list[Footer], nstripes: int, are_joined: bool) -> list[list[Stripes]]:
@@ -174,12 +218,22 @@ def fitted(table: pa.Table, schema: pa.Schema) -> pa.Table:
 
 def would_round(column: pa.ChunkedArray) -> bool:
     """Whether the floats that pandas makes of integers beside nulls may lack digits."""
-    if column.type != pa.int64() or column.null_count in (0, len(column)):
+    if column.type != pa.int64() or column.null_count == len(column):
         return False
     return any(abs(bound) > 2**53 for bound in pc.min_max(column).as_py().values())
 
 
-def read_stripes(part: list[Stripes], schema: pa.Schema, index: str | None) -> pd.DataFrame:
+def refuse_far_dates(column: pa.ChunkedArray, name: str, path: str) -> None:
+    """Errors: OverflowError."""
+    for day in pc.min_max(column).as_py().values() if pa.types.is_date(column.type) else ():
+        if day is not None and not pd.Timestamp.min.date() < day <= pd.Timestamp.max.date():
+            raise OverflowError(f"{path}: column {name!r} has the date {day}, which is outside 1677 to 2262: pass "
+                                "wide_times=True to read_orc()")
+
+
+def read_stripes(part: list[Stripes], schema: pa.Schema, index: str | None, narrow: Sequence[str] = (),
+                 floats: Sequence[str] = ()) -> pd.DataFrame:
+    """`narrow` are the columns of dates that are not wide, and `floats` those of integers that nulls have made floats."""
     tables, names = [], set(schema.names)
     for path, stripes in part:
         with open_orc(path) as file:
@@ -187,12 +241,19 @@ def read_stripes(part: list[Stripes], schema: pa.Schema, index: str | None) -> p
             wanted = None if names.issuperset(own) else [name for name in own if name in names] or own[:1]
             tables.append(fitted(file.read(columns=wanted) if stripes is None else
                                  pa.Table.from_batches([file.read_stripe(i, columns=wanted) for i in stripes]), schema))
+        for name in narrow:
+            refuse_far_dates(tables[-1][name], name, path)
+        for name in [name for name in floats if would_round(tables[-1][name])]:
+            advise(f"{path}: the large integers of column {name!r} are rounded, as nulls in the first partition have made it "
+                   "float64: pass read_orc() a meta in which it is Int64")
+    if not names:  # concat_tables() would lose the rows
+        return pd.DataFrame(index=pd.RangeIndex(sum(map(len, tables))))
     tables = tables if all(one.schema == tables[0].schema for one in tables) else list(map(with_untyped_nulls, tables))
     table = pa.concat_tables(tables, promote_options="default")
     nested = [field.name for field in table.schema if pa.types.is_nested(field.type)]  # whose integers must not become floats
     rows = table.drop_columns(nested).to_pandas()
     rows = rows.assign(**{name: table[name].to_pandas(integer_object_nulls=True) for name in nested})
-    for name in [name for name in rows.columns if would_round(table[name])]:
+    for name in [name for name in rows.columns if table[name].null_count and would_round(table[name])]:
         rows[name] = table[name].to_pandas(types_mapper={pa.int64(): pd.Int64Dtype()}.get)
     rows = rows[schema.names]
     if index is None:
