@@ -269,6 +269,7 @@ def have_two_workers(cluster, monkeypatch):
     ("hive", "append", NO_EXCHANGE)])
 def test_worker_killed(cluster, tmp_path, monkeypatch, format, mode, lacks):
     """The other worker repeats its tasks, the commit among them: every row is there once, and nothing is left."""
+    have_two_workers(cluster, monkeypatch)  # the scene may write its old files on the cluster
     scene = Scene(tmp_path, format, mode)
     for at in itertools.count(1):
         scene.reset()
