@@ -224,6 +224,30 @@ def test_recovery_recognizes_an_old_file_with_another_etag(s3, has_checksum):
     assert read(s3.url) == NEW
 
 
+LONG = b"0\n" * 10_000
+
+
+def test_a_commit_keeps_a_file_whose_first_bytes_were_corrected(s3):
+    s3.put("a.txt", b"1" + LONG)
+    s3.proxy.fault = lambda request: is_copy(request) and not s3.put("a.txt", b"2" + LONG)
+    parquet(rows_of(NEW, 1), s3.url, {}, overwrite=True)
+    assert s3.get("a.txt") == b"2" + LONG
+
+
+def test_recovery_goes_by_the_last_bytes_only_in_a_copied_bucket(s3):
+    """There the staged files have other times."""
+    s3.put("a.txt", b"1" + LONG)
+    interrupt(s3, lambda request: request.command == "DELETE" and request.path.endswith("a.txt"),
+              lambda: parquet(rows_of(NEW, 1), s3.url, IN_TURN, overwrite=True))
+    s3.put("a.txt", b"2" + LONG)
+    with pytest.raises(OSError, match=r"a\.txt.* another ETag.* move it away"):
+        dd.recover(s3.url)
+    assert s3.get("a.txt") == b"2" + LONG
+    s3.proxy.fault = live_in_the_past
+    dd.recover(s3.url)
+    assert s3.names() == ["part.0.parquet"]
+
+
 def test_staged_files_age_by_the_servers_clock(s3):
     young, old = (f".cdask-{digit * 16}/{digit * 16}" for digit in "01")
 

@@ -43,6 +43,7 @@ struct applying {
 /* One step, with its absolute paths. */
 struct change {
     const struct commit_step *step;
+    const struct commit_steps *steps; /* all of the journal */
     const struct copy_store *store;
     enum outcome outcome;
     bool *may_arrive_late;
@@ -109,17 +110,38 @@ void copies_note_removed(struct commit_step *step, const struct data_file *file)
     step->tail_checksum = step->checksum ? checksum_tail(file) : 0;
 }
 
-/* The same bytes may get another ETag when a bucket is copied, restored or encrypted. */
-static dk_status is_old_file(const struct commit_step *step, const struct data_file *file,
-                             bool *out, dk_error *err)
+/* Nothing else changes the time of a staged file. `*out` stays if there is none. */
+static dk_status is_bucket_copied(struct change *change, bool *out, dk_error *err)
 {
+    for (size_t i = 0; i < change->steps->count; i++) {
+        const struct commit_step *step = &change->steps->all[i];
+        struct fs_path path;
+        struct data_file file;
+        if (!step->staged || !step->mtime_ns)
+            continue;
+        DK_TRY(find_file(change, fs_join(&path, change->store->folder, step->staged), &file, err));
+        *out = file.mtime_ns > 0 && file.mtime_ns / 1000000000 != step->mtime_ns / 1000000000;
+        break;
+    }
+    return DK_OK;
+}
+
+/* Before a recovery, the same bytes may have got another ETag in a copy of the bucket. But a file
+ * in which another program has corrected a value may have the old size and last bytes, too. */
+static dk_status is_old_file(struct change *change, const struct data_file *file, bool *out,
+                             dk_error *err)
+{
+    const struct commit_step *step = change->step;
     uint32_t tag = tag_of(file);
     *out = tag && step->checksum ? tag == step->checksum
                                  : !step->nbytes || step->nbytes == file->nbytes;
-    if (*out || step->nbytes != file->nbytes)
+    if (*out || step->nbytes != file->nbytes || change->outcome == NOT_APPLIED)
         return DK_OK;
     uint32_t tail = step->tail_checksum ? checksum_tail(file) : 0;
-    if (!tail)
+    bool is_known = tail && (tail != step->tail_checksum || file->nbytes <= TAIL_NBYTES);
+    if (tail && !is_known)
+        DK_TRY(is_bucket_copied(change, &is_known, err));
+    if (!is_known)
         return error_set(
             err, DK_EIO,
             "%s: the write removes a file of this name and size, but with another ETag, and their "
@@ -212,7 +234,7 @@ static dk_status remove_old(struct change *change, dk_error *err)
     struct data_file old;
     DK_TRY(find_file(change, change->path.text, &old, err));
     bool is_old = false;
-    DK_TRY(is_old_file(change->step, &old, &is_old, err));
+    DK_TRY(is_old_file(change, &old, &is_old, err));
     return is_old ? copy_store_remove(change->store, &change->arena, &old, err) : DK_OK;
 }
 
@@ -291,6 +313,7 @@ static dk_status run_change(const struct applying *applying, size_t i, change_fu
 {
     const struct copy_store *store = applying->store;
     struct change change = {.step = &applying->journal.steps.all[i],
+                            .steps = &applying->journal.steps,
                             .store = store,
                             .outcome = applying->progress[i].outcome,
                             .may_arrive_late = &applying->progress[i].may_arrive_late,
