@@ -4,6 +4,8 @@ import json
 import os
 import pickle
 import shutil
+import subprocess
+import sys
 import time
 
 import pandas as pd
@@ -147,6 +149,21 @@ def test_a_delta_table_restores_only_a_version_that_was_asked_for(tmp_path):
     for chosen in (loaded, deltalake.DeltaTable(table.folder, 1), deltalake.DeltaTable(table.folder, version=2)):
         table.write(dd.read_delta(chosen), "overwrite")
         assert ids(table) == [1, 2, 3][:chosen.version() + 1]
+
+
+def test_an_update_that_finds_nothing_new_ends_time_travel(tmp_path):
+    table = Delta(tmp_path)
+    table.write(numbers(1), "append")
+    updated = deltalake.DeltaTable(table.folder, 0)
+    updated.update_incremental()
+    table.write(numbers(2), "append")
+    with pytest.raises(RuntimeError, match=STALE):
+        table.write(dd.read_delta(updated), "overwrite")
+
+
+def test_deltalake_may_be_a_mock():
+    program = "import sys, unittest.mock; sys.modules['deltalake'] = unittest.mock.MagicMock(); import cdask.dataframe"
+    subprocess.run([sys.executable, "-c", program], check=True)
 
 
 def test_a_link_is_the_same_delta_table_and_a_copy_is_another(tmp_path):

@@ -1,6 +1,6 @@
 """Whether the program has asked for the version of a DeltaTable. An overwrite from such a table restores that version. One from a
-table that is merely out of date would lose the commits since. deltalake keeps no trace of the difference, so its two calls that
-take a version are wrapped."""
+table that is merely out of date would lose the commits since. deltalake keeps no trace of the difference, so its calls that
+load a version are wrapped."""
 from __future__ import annotations
 
 import functools
@@ -19,14 +19,16 @@ def noting_version(method: Callable[..., Any], position: int) -> Callable[..., A
         result = method(self, *args, **kwargs)
         if (args[position] if len(args) > position else kwargs.get("version")) is not None:
             setattr(self, CHOSEN, self.version())
+        else:
+            vars(self).pop(CHOSEN, None)
         return result
     return call
 
 
 def wrap_calls() -> None:
     kind = getattr(sys.modules["deltalake"], "DeltaTable", None)
-    for name, position in (("__init__", 1), ("load_as_version", 0)):
-        if kind is not None and hasattr(kind, name):
+    for name, position in (("__init__", 1), ("load_as_version", 0), ("update_incremental", 0)):
+        if isinstance(kind, type) and hasattr(kind, name):  # a program's tests may have put a mock there
             setattr(kind, name, noting_version(getattr(kind, name), position))
 
 
