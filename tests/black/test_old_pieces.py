@@ -115,17 +115,10 @@ def test_all_files_are_read(plain: pathlib.Path) -> None:
     assert_same(pd.read_parquet(plain).b, pd.Series([5] * NROWS, name="b"))
 
 
-def test_delayed_calls_give_all_rows(plain: pathlib.Path) -> None:
-    parts = [cdask.delayed(pd.read_parquet)(sorted(plain.glob(f"part.{i}.*"))) for i in range(2)]
-    dd.from_delayed(parts).assign(b=5).to_parquet(plain, write_index=False)
-    assert_same(pd.read_parquet(plain).b, pd.Series([5] * NROWS, name="b"))
-
-
 READERS: dict[str, Callable[[pathlib.Path], dd.DataFrame]] = {
     "cdask": dd.read_parquet,
     "persisted": lambda path: dd.concat([dd.read_parquet(path)] * 2).repartition(npartitions=1).persist(),
     "from_map": lambda path: dd.from_map(pd.read_parquet, [path]).query("a > 0"),
-    "from_delayed": lambda path: dd.from_delayed([cdask.delayed(pd.read_parquet)(path)]).query("a > 0"),
     "pandas": lambda path: dd.from_pandas(pd.read_parquet(path), npartitions=1),
 }
 

@@ -12,9 +12,8 @@ struct replacing {
     struct committing *committing;
     dk_names written;
     bool reads_piece;
-    bool may_hide_part; /* rows of unknown origin may come from only some of the old files */
-    bool has_pieces;    /* part.N.piece-K.parquet */
-    bool has_padded;    /* part.00001.parquet and so on, after part.0.parquet */
+    bool has_pieces; /* part.N.piece-K.parquet */
+    bool has_padded; /* part.00001.parquet and so on, after part.0.parquet */
 };
 
 static dk_status refuse_write(const struct replacing *replacing, const char *name,
@@ -72,31 +71,21 @@ static bool may_be_duplicate(const struct replacing *replacing, const char *path
 
 /* ---- files that go ---- */
 
-/* -1: the file cannot be read. */
-static dk_status count_rows(const struct committing *committing, const char *name, int64_t *out,
-                            dk_error *err)
-{
-    struct parquet_footer *footer = NULL;
-    struct fs_path path;
-    dk_status status =
-        parquet_footer_of(committing->written.memory,
-                          fs_join(&path, committing->staging.folder.text, name), &footer, NULL);
-    *out = status == DK_OK ? footer->nrows : -1;
-    parquet_footer_free(footer);
-    return status == DK_ENOMEM ? error_nomem(err) : DK_OK;
-}
-
 /* Rows that pandas has read from the first piece show no origin, but have its length. */
 static dk_status has_length_of(const struct committing *committing, const char *name, bool *out,
                                dk_error *err)
 {
     const struct written_file *written = committing->written.data;
-    int64_t nrows = 0;
+    struct parquet_footer *footer = NULL;
+    struct fs_path path;
     while (strcmp(written->path, name) != 0)
         written++;
-    DK_TRY(count_rows(committing, name, &nrows, err));
-    *out = nrows >= TELLING_NROWS && nrows == written->nrows;
-    return DK_OK;
+    dk_status status =
+        parquet_footer_of(committing->written.memory,
+                          fs_join(&path, committing->staging.folder.text, name), &footer, NULL);
+    *out = status == DK_OK && footer->nrows >= TELLING_NROWS && footer->nrows == written->nrows;
+    parquet_footer_free(footer);
+    return status == DK_ENOMEM ? error_nomem(err) : DK_OK;
 }
 
 /* The new rows may have been made of the first piece alone. `checked` is the last first piece that
@@ -105,7 +94,7 @@ static dk_status check_removal(const struct replacing *replacing, const char *pi
                                const char *first, struct fs_path *checked, dk_error *err)
 {
     dk_value inputs = replacing->committing->inputs;
-    bool may_be_partial = replacing->may_hide_part;
+    bool may_be_partial = inputs_have(inputs, INPUTS_UNKNOWN);
     if (inputs_have(inputs, piece))
         return DK_OK;
     if (replacing->reads_piece || inputs_have(inputs, first))
@@ -130,29 +119,6 @@ static bool is_removed(const struct replacing *replacing, const char *piece, con
            (!updates_first || inputs_have(committing->inputs, piece));
 }
 
-/* A job that runs again, or rewrites all pieces, has exactly as many rows as it replaces. */
-static dk_status judge_hidden_inputs(struct replacing *replacing, const struct vector *old,
-                                     dk_error *err)
-{
-    const struct committing *committing = replacing->committing;
-    const struct written_file *written = committing->written.data;
-    const struct dataset_file *files = old->data;
-    struct fs_path room;
-    int64_t nleft = 0;
-    for (size_t i = 0; i < committing->written.count; i++)
-        nleft += written[i].nrows;
-    for (size_t i = 0; i < old->count && nleft >= 0; i++) {
-        const char *name = files[i].name, *first = parquet_first_piece(&room, name);
-        int64_t nrows = 0;
-        if (sorted_names_have(replacing->written, name) ||
-            (first && is_removed(replacing, name, first)))
-            DK_TRY(count_rows(committing, name, &nrows, err));
-        nleft = nrows < 0 ? -1 : nleft - nrows;
-    }
-    replacing->may_hide_part = nleft != 0;
-    return DK_OK;
-}
-
 dk_status old_pieces_replace(struct committing *committing, dk_names written, struct vector *old,
                              dk_error *err)
 {
@@ -163,8 +129,6 @@ dk_status old_pieces_replace(struct committing *committing, dk_names written, st
     survey_folder(&replacing, old);
     if (!replacing.has_pieces && !replacing.has_padded)
         return DK_OK;
-    if (replacing.has_pieces && inputs_have(committing->inputs, INPUTS_UNKNOWN))
-        DK_TRY(judge_hidden_inputs(&replacing, old, err));
     for (size_t i = 0; i < old->count; i++) {
         const char *name = files[i].name, *first = parquet_first_piece(&room, name);
         if (sorted_names_have(written, name)) {
