@@ -13,6 +13,7 @@ def named(folder: str, patterns: str) -> list[Path]:
 DIFFERENTIAL = [*named("python/tests/differential", "*"), *named("tests/differential", "*"),
                 *named("python/tests", "*_random regular_expressions")]
 FORMATS = named("python/tests", """arrow* csv* earlier_files evolved_columns file* hive* json* lakehouse logical_parquet
-    logical_text_files long_l* native_writers nested_columns orc other_formats parquet* spark* table_* write_round_trips writing""")
+    logical_text_files long_l* native_writers nested_columns orc other_formats parquet* spark* table_*
+    write_round_trips writing""")
 COMMITS = [*named("python/tests", "fsspec http s3* storage_errors write_safety writing_into_inputs"),
            *named("tests/black", "append_once commit* old_commits old_pieces")]
