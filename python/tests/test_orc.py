@@ -136,3 +136,10 @@ def test_far_date_in_a_late_file(tmp_path, index):
     assert dd.read_orc(tmp_path / "1.orc", index=index).compute().reset_index().day.tolist() == days[1:]
     meta = dd.read_orc(tmp_path, index=index).head(0)
     assert dd.read_orc(tmp_path, index=index, meta=meta, wide_times=True).compute().reset_index().day.tolist() == days
+
+
+def test_partition_whose_objects_show_no_type(tmp_path):
+    points = [{"x": 1, "y": None}, {"x": 2, "y": 2.5}]
+    dd.from_pandas(pd.DataFrame({"point": points, "tags": [[], [7]]}), npartitions=2).to_orc(tmp_path, write_index=False)
+    found = dd.read_orc(tmp_path).compute()
+    assert found.point.tolist() == points and found.tags.map(list).tolist() == [[], [7]]

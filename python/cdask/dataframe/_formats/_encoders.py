@@ -349,6 +349,17 @@ def orc_type(of: pa.DataType | None) -> pa.DataType | None:
     return pa.decimal128(min(of.precision, _logical.MOST_DIGITS), of.scale) if of.scale <= _logical.MOST_DIGITS else None
 
 
+def without_null_types(of: pa.DataType) -> pa.DataType:
+    """ORC has no type for a column, a field or items without any value. Strings stand in."""
+    if pa.types.is_struct(of):
+        return pa.struct([field.with_type(without_null_types(field.type)) for field in of])
+    if pa.types.is_list(of):
+        return pa.list_(without_null_types(of.value_type))
+    if pa.types.is_map(of):
+        return pa.map_(of.key_type, without_null_types(of.item_type))
+    return pa.string() if pa.types.is_null(of) else of
+
+
 class OrcEncoder(MapEncoder):
     """Columns have their declared types in each file, even where values are missing."""
 
@@ -363,8 +374,10 @@ class OrcEncoder(MapEncoder):
     def encode(self, part: Any, piece: Piece) -> bytes:
         part = part.reset_index(drop=not self.write_index)
         part = part.astype({name: pd.ArrowDtype(of) for name, of in zip(part.columns, self.types) if of is not None})
-        nothing = [name for name, of in part.dtypes.items() if pd.api.types.is_object_dtype(of) and part[name].isna().all()]
-        part = part.astype(dict.fromkeys(nothing, "string"))  # ORC has no type for columns without any value
+        for name in [name for name, of in part.dtypes.items() if of.kind == "O"]:
+            values = pa.Table.from_pandas(part[[name]]).column(0)  # whose errors name the column
+            if (of := without_null_types(values.type)) != values.type:
+                part[name] = pd.arrays.ArrowExtensionArray(pa.array(values.to_pylist(), of))
         return bytes(part.to_orc())
 
 
