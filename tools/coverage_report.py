@@ -12,6 +12,7 @@ from pathlib import Path
 
 import python_layers
 from checks.measured import CONFIGURATION, FOLDER, PYTHON_DATA
+from checks.outcome import run
 from layers import ROOT
 
 Lines = dict[Path, dict[int, bool]]  # whether each line with code was reached
@@ -38,8 +39,10 @@ def c_lines() -> Lines:
 def python_lines() -> Lines:
     report = PYTHON_DATA / "report.json"
     modules = map(str, (ROOT / "python/cdask").rglob("*.py"))  # also those that were never imported
-    for command in ["combine", "--keep"], ["json", "-o", str(report), *modules]:
-        subprocess.run([sys.executable, "-m", "coverage", *command, "-q", f"--rcfile={CONFIGURATION}"], cwd=ROOT, check=True)
+    for command, *words in ["combine", "--keep"], ["json", "-o", str(report), *modules]:
+        ok, output = run(sys.executable, "-m", "coverage", command, f"--rcfile={CONFIGURATION}", *words)
+        if not ok:
+            sys.exit(output)
     return {Path(name): dict.fromkeys(file["missing_lines"], False) | dict.fromkeys(file["executed_lines"], True)
             for name, file in json.loads(report.read_text())["files"].items()}
 
@@ -54,8 +57,8 @@ def groups_of(path: Path, table: dict[str, python_layers.Layer]) -> list[str]:
 
 
 def unreached_ranges(reached: dict[int, bool]) -> list[str]:
-    runs = (list(run) for is_reached, run in itertools.groupby(sorted(reached), reached.get) if not is_reached)
-    return [f"{run[0]}-{run[-1]}" if run[1:] else str(run[0]) for run in runs]
+    spans = (list(span) for is_reached, span in itertools.groupby(sorted(reached), reached.get) if not is_reached)
+    return [f"{span[0]}-{span[-1]}" if span[1:] else str(span[0]) for span in spans]
 
 
 def main() -> None:
