@@ -10,7 +10,7 @@ from layers import ROOT
 
 from .outcome import BUILD, Outcome, Part, files
 from .python_tests import FOLDERS, OF_THE_CHECKOUT, Setting, batches, run_pytest
-from .topics import COMMITS, DIFFERENTIAL, FORMATS
+from .topics import DIFFERENTIAL, FORMATS, OTHER_IO
 
 FOLDER = BUILD / "coverage"
 PYTHON_DATA = FOLDER / "python"
@@ -40,7 +40,7 @@ def measured_tests(words: list[str]) -> dict[str, list[Part]]:
     env = {"CDASK_BUILD": str(FOLDER), "COVERAGE_PROCESS_START": str(CONFIGURATION)}
     setting = Setting("coverage", env, Path(sys.executable))
     paths = [path for folder in FOLDERS.values() for path in files(f"{folder}/test_*.py") if path.stem not in OF_THE_TOOLS]
-    whole = {*DIFFERENTIAL, *FORMATS, *COMMITS, *(path for path in paths if any(word in path.name for word in words))}
+    whole = {*DIFFERENTIAL, *FORMATS, *OTHER_IO, *(path for path in paths if any(word in path.name for word in words))}
 
     def parts(chosen: set[Path], *options: str) -> list[Part]:
         return [partial(run_pytest, batch, "-m", "not uninstrumented", *options, setting=setting)

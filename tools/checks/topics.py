@@ -15,5 +15,6 @@ DIFFERENTIAL = [*named("python/tests/differential", "*"), *named("tests/differen
 FORMATS = named("python/tests", """arrow* csv* earlier_files evolved_columns file* hive* json* lakehouse logical_parquet
     logical_text_files long_l* native_writers nested_columns orc other_formats parquet* spark* table_*
     write_round_trips writing""")
-COMMITS = [*named("python/tests", "fsspec http s3* storage_errors write_safety writing_into_inputs"),
-           *named("tests/black", "append_once commit* old_commits old_pieces")]
+OTHER_IO = [*named("python/tests", """dask_file_options datasets fsspec given_schema http readers_by_pandas remote_[hop]*
+                replaced_files rewritten_types s3* sql* storage_errors write_safety writing_into_inputs"""),
+            *named("tests/black", "append_once commit* old_commits old_pieces")]
