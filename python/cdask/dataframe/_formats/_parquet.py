@@ -70,9 +70,10 @@ class Dataset:
         if groups:
             self.folders = FolderFilter(groups)
             self.list_pruned([name for name in self.folders.names if result is None or name in result])
-            files, keys = self.listing
+            keys = self.listing[1]
             self.wanted, self.groups = prune(keys, groups)
-            if len(self.wanted) < len(files):
+            # The conditions that were dropped hold only for these files, and a later listing may find more.
+            if any(name in keys for name in self.folders.names):
                 options.files = name_list(self.files)
 
     def list_pruned(self, typed: list[str]) -> None:
