@@ -217,6 +217,13 @@ static dk_status report_missing_staged(const struct change *change, dk_error *er
                      change->path.text);
 }
 
+/* Such a file is no copy of the staged one. A driver may report the two times in different ways. */
+static bool is_older_than_staged(const struct commit_step *step, const struct data_file *file)
+{
+    return file->remote && !file->remote->storage->file_system && file->mtime_ns > 0 &&
+           file->mtime_ns / 1000000000 < step->mtime_ns / 1000000000;
+}
+
 /* A staged file goes when it is renamed, or when all steps have been applied. */
 static dk_status is_moved(struct change *change, bool *out, dk_error *err)
 {
@@ -225,7 +232,7 @@ static dk_status is_moved(struct change *change, bool *out, dk_error *err)
     if (file.nbytes >= 0)
         return DK_OK;
     DK_TRY(find_file(change, change->path.text, &file, err));
-    *out = file.nbytes == change->step->nbytes;
+    *out = file.nbytes == change->step->nbytes && !is_older_than_staged(change->step, &file);
     return *out ? DK_OK : report_missing_staged(change, err);
 }
 
