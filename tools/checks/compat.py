@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import shutil
 import sys
 from functools import partial
@@ -49,6 +50,6 @@ def earlier_tests(words: list[str]) -> dict[str, list[Part]]:
              if path.stem not in OF_THE_CHECKOUT and any(word in path.name for word in words or [""])]
     if not paths:
         sys.exit(f"No test file of {release} has one of these in its name: {', '.join(words)}")
-    options = ["-c", str(ROOT / "pyproject.toml"), f"--rootdir={TREE}",
+    options = ["-c", str(TREE / "pyproject.toml"), "-o", f"pythonpath={shlex.quote(str(ROOT / 'tests/plugins'))}",
                *(f"--deselect=python/tests/{test}" for test in corrected_tests(release))]
     return {f"tests of {release}": [partial(run_pytest, batch, *options) for batch in batches(paths)]}
