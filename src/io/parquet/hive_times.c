@@ -106,17 +106,6 @@ bool hive_parse_time_of_day(const char *string, int64_t *us)
     return is_read;
 }
 
-bool hive_parse_duration(const char *string, int64_t *ns)
-{
-    int days = 0;
-    int64_t clock = 0;
-    if (!take_signed(&string, &days) || !take_string(&string, " days "))
-        return false;
-    (void)take_string(&string, "+");
-    return take_clock(&string, &clock) && !*string &&
-           timestamp_from_days(days, clock / NS_PER_SECOND, clock % NS_PER_SECOND, ns);
-}
-
 bool hive_parse_timestamp(const char *string, bool has_zone, int64_t *ns)
 {
     int64_t days = 0, clock = 0, offset = 0;

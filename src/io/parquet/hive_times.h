@@ -9,8 +9,6 @@
 void hive_format_time_of_day(struct text *out, int64_t us);
 bool hive_parse_time_of_day(const char *string, int64_t *us);
 
-/* "-1 days +23:59:53.500000" */
-bool hive_parse_duration(const char *string, int64_t *ns);
 /* "2024-01-31 10:30:00+01:00", with a UTC offset if and only if `has_zone`. */
 bool hive_parse_timestamp(const char *string, bool has_zone, int64_t *ns);
 

@@ -97,9 +97,7 @@ static bool parse_time(const char *string, dk_type type, int64_t *out)
         return hive_parse_time_of_day(string, out);
     if (type_is_foreign(type))
         return hive_parse_period(string, type_details(type), out);
-    bool is_read = type_base(type) == DK_DURATION
-                       ? hive_parse_duration(string, out)
-                       : hive_parse_timestamp(string, type_zone(type) != 0, out);
+    bool is_read = hive_parse_timestamp(string, type_zone(type) != 0, out);
     return is_read && *out % (type == DATE_TYPE ? NS_PER_DAY : type_unit_ns(type)) == 0;
 }
 
