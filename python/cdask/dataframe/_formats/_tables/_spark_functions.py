@@ -158,6 +158,11 @@ def rounded(name: str, number: Term) -> str:
 
 def round_half_up(number: Term, scale: Term | int = 0) -> str:
     """Spark rounds the printed digits of a double. The way back is through a string, too, which gives the nearest double."""
+    places = scale.literal if isinstance(scale, Term) else scale
+    if number.kind == "decimal" and isinstance(places, int):  # DataFusion plans with another type than its round() gives
+        kept = min(max(places, 0), number.type.scale)
+        precision = min(38, number.type.precision - number.type.scale + 1 + kept)
+        return f"CAST(CAST(round({number}, {scale}) AS STRING) AS DECIMAL({precision},{kept}))"
     if number.kind != "float":
         return f"round({number}, {scale})"
     double, name = cast(number, "DOUBLE"), "FLOAT" if number.type.bit_width == 32 else "DOUBLE"
