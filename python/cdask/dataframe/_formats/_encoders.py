@@ -299,8 +299,10 @@ class ParquetEncoder(ArrowEncoder):
         if self.store_schema:
             parquet.write_table(table, out, **self.options)
             return out.getvalue()
-        with parquet.ParquetWriter(out, table.schema, compression=self.options["compression"], store_schema=False) as writer:
-            writer.write_table(table, self.options["row_group_size"])
+        options = self.options | {"store_schema": False}
+        row_group_size = options.pop("row_group_size")
+        with parquet.ParquetWriter(out, table.schema, **options) as writer:
+            writer.write_table(table, row_group_size)
             writer.add_key_value_metadata(table.schema.metadata)
         return out.getvalue()
 
