@@ -62,6 +62,37 @@ def test_compression_with_settings(tmp_path, rows, ending, compression):
             assert archive.namelist() == ["all.csv"]
 
 
+@pytest.mark.parametrize("options", [{"index_col": ["n"]}, {"skipfooter": 1, "dtype": str}], ids=str)
+def test_csv_options_as_in_pandas(tmp_path, options):
+    ROWS.to_csv(path := tmp_path / "a.csv", index=False)
+    pd.testing.assert_frame_equal(dd.read_csv(path, **options).compute(), pd.read_csv(path, engine="python", **options))
+
+
+def test_a_long_footer_and_a_late_fraction(tmp_path):
+    lines = [f"{number},{'x' * 1000}\n" for number in (*range(400), 0.5)]
+    (path := tmp_path / "a.csv").write_text("".join(["n,s\n", *lines, *[f"{'z' * 1000}\n"] * 300]))
+    rows = dd.read_csv(path, skipfooter=300, blocksize=256_000, infer_all=True)
+    assert rows.npartitions == 2
+    pd.testing.assert_frame_equal(rows.compute().reset_index(drop=True), pd.read_csv(path, skipfooter=300, engine="python"))
+
+
+def test_a_converter_does_not_lose_late_fractions(tmp_path):
+    (path := tmp_path / "a.csv").write_text("n\n" + "1\n" * 2000 + "0.5\n")
+    with pytest.raises(TypeError, match="integers for the first rows, and fractions later"):
+        dd.read_csv(path, converters={"n": lambda cell: float(cell) if "." in cell else int(cell)}).compute()
+
+
+def test_refused_csv_options(tmp_path):
+    ROWS.to_csv(path := tmp_path / "a.csv", index=False)
+    for options, error, words in [
+            ({"header": [0, 1]}, TypeError, "List of header rows"), ({"usecols": [0, "s"]}, ValueError, "'usecols' must either"),
+            ({"index_col": [0, 1]}, NotImplementedError, "only one column"), ({"index_col": 2}, ValueError, "there are 2 col"),
+            ({"index_col": True}, TypeError, "expected the name or position"), ({"blocksize": "big"}, ValueError, "as a size"),
+            ({"converters": {"n": 1}}, TypeError, "must be a function")]:
+        with pytest.raises(error, match=words):
+            dd.read_csv(path, **options)
+
+
 def test_refused_writes_leave_no_file(tmp_path, rows):
     for write, options, error, words in [
             (dd.to_csv, {"mode": "r"}, ValueError, "expected 'w' to replace"),
@@ -79,6 +110,9 @@ def test_refused_writes_leave_no_file(tmp_path, rows):
     with pytest.raises(ValueError, match="Duplicate column names"):
         rows.rename(columns={"n": 1, "s": "1"}).to_parquet(tmp_path)
     assert not names_in(tmp_path)
+
+
+# ---- HDF5 and SQL ----
 
 
 def test_refused_hdf_calls_leave_no_file(tmp_path, rows):
@@ -108,6 +142,16 @@ def test_refused_sql_writes_keep_the_table(tmp_path, rows):
         rows.to_sql("t", connection, if_exists="replace")
     pd.testing.assert_frame_equal(pd.read_sql("SELECT * FROM t", connection), ROWS)
     connection.close()
+
+
+def test_filters_of_a_query_that_the_database_cannot_evaluate(tmp_path, rows):
+    sa = pytest.importorskip("sqlalchemy")
+    rows.assign(big=rows.n + 2**62).to_sql("t", url := f"sqlite:///{tmp_path}/a.db", index=False)
+    query = sa.select(sa.table("t", sa.column("n", sa.Integer), sa.column("s", sa.Text), sa.column("big", sa.BigInteger)))
+    for condition, expected in [(("big", ">", 2**62 + 1), [2, 3]), (("s", "not in", []), [0, 1, 2, 3]), (("big", "in", []), [])]:
+        assert list(dd.read_sql_query(query, url, "n", npartitions=2, filters=[condition]).compute().index) == expected
+    with pytest.raises(ValueError, match="in ascending order"):
+        dd.read_sql_query(query, url, "n", divisions=[3, 0])
 
 
 # ---- Parquet ----
