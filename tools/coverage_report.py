@@ -39,7 +39,7 @@ def c_lines() -> Lines:
 def python_lines() -> Lines:
     report = PYTHON_DATA / "report.json"
     modules = map(str, (ROOT / "python/cdask").rglob("*.py"))  # also those that were never imported
-    for command, *words in ["combine", "--keep"], ["json", "-o", str(report), *modules]:
+    for command, *words in ["combine", "--append"], ["json", "-o", str(report), *modules]:
         ok, output = run(sys.executable, "-m", "coverage", command, f"--rcfile={CONFIGURATION}", *words)
         if not ok:
             sys.exit(output)
