@@ -970,6 +970,7 @@ typedef struct dk_dropna_options {
 } dk_dropna_options;
 dk_frame dk_dropna(dk_frame frame, const dk_dropna_options *options);
 dk_frame dk_isin(dk_frame series, dk_frame values);
+dk_frame dk_string(dk_context *dk, const char *value, size_t nbytes);
 typedef struct dk_variable {
     const char *name;
     const dk_frame *values;

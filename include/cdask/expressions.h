@@ -37,6 +37,11 @@ DK_API dk_frame dk_dropna(dk_frame frame, const dk_dropna_options *options);
  * Source: pandas Series.isin. */
 DK_API dk_frame dk_isin(dk_frame series, dk_frame values);
 
+/* As dk_text(), for UTF-8 of a given length, which may contain zero bytes.
+ * Ownership: copies the bytes.
+ * Errors (carried): DK_EINVAL (`value` is NULL). */
+DK_API dk_frame dk_string(dk_context *dk, const char *value, size_t nbytes);
+
 /* The value of @name in an expression: a literal, a scalar or a series. A list, for `in`, has its
  * members as literals, or as the rows of a single series. */
 typedef struct dk_variable {

@@ -1018,6 +1018,7 @@ functions(
     keep,
     dk_dropna=(dk_frame, dk_frame, POINTER(dk_dropna_options)),
     dk_isin=(dk_frame, dk_frame, dk_frame),
+    dk_string=(dk_frame, context_p, c_char_p, c_size_t),
     dk_query=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
     dk_eval=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
 )

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <cdask/expressions.h>
 #include <cdask/snapshot.h>
 
 #include "base/plain.h"
@@ -471,7 +472,7 @@ dk_frame dk_float(dk_context *dk, double value)
 }
 
 /* Shown between quotes. */
-dk_frame text_literal(dk_context *dk, const char *value)
+static dk_frame string_literal(dk_context *dk, const char *value, size_t nbytes)
 {
     if (!value)
         return frame_fail(dk, DK_EINVAL,
@@ -480,13 +481,31 @@ dk_frame text_literal(dk_context *dk, const char *value)
     struct text shown;
     vec_init(&vec, dk->memory, DK_TEXT);
     text_init(&shown, dk->memory);
-    text_printf(&shown, "'%s'", value);
+    for (size_t at = 0; at <= nbytes; at++) {
+        size_t length = strnlen(value + at, nbytes - at);
+        text_puts(&shown, at ? "\\x00" : "'");
+        text_append(&shown, value + at, length);
+        at += length;
+    }
+    text_puts(&shown, "'");
     dk_status status = text_status(&shown);
     if (status == DK_OK)
-        status = vec_append_text(&vec, value, strlen(value));
+        status = vec_append_text(&vec, value, nbytes);
     dk_frame frame = literal(dk, &vec, status, shown.data);
     text_deinit(&shown);
     return frame;
+}
+
+dk_frame text_literal(dk_context *dk, const char *value)
+{
+    return string_literal(dk, value, value ? strlen(value) : 0);
+}
+
+dk_frame dk_string(dk_context *dk, const char *value, size_t nbytes)
+{
+    NEED_CONTEXT(dk);
+    building_begin(dk);
+    return hand_out(string_literal(dk, value, nbytes));
 }
 
 dk_frame dk_text(dk_context *dk, const char *value)

@@ -112,6 +112,7 @@ static dk_status found_bytes(dk_context *dk, struct trial *trial)
     dk_frame bytes = dk_astype(dk_col(df, "price"), dk_type_named("binary[pyarrow]"));
     DK_TRY(compute_rows(dk_filter(bytes, dk_lt(bytes, dk_binary(dk, "0.10\0", 5))), 3));
     DK_TRY(compute_rows(dk_filter(bytes, dk_ne(bytes, dk_binary(dk, "0.10", 4))), 1));
+    DK_TRY(built(dk_string(dk, "a\0b", 3)));
     return refused(built(dk_binary(dk, NULL, 1)), DK_EINVAL);
 }
 

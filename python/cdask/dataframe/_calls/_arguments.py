@@ -113,7 +113,7 @@ def integer(context, value):
 
 
 LITERALS = {bool: _abi.dk_bool, int: integer, float: _abi.dk_float,
-            str: lambda context, value: _abi.dk_text(context, value.encode()),
+            str: lambda context, value: _abi.dk_string(context, utf8 := value.encode(), len(utf8)),
             bytes: lambda context, value: _abi.dk_binary(context, value, len(value))}
 
 
