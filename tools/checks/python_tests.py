@@ -38,7 +38,7 @@ LONG = {"test_collections", "test_distributed", "test_distributed_parity", "test
 NEIGHBOURS = 10
 # These test the checkout, its tools and its benchmarks, not the installed package.
 OF_THE_CHECKOUT = {"test_abi", "test_check_results", "test_check_steps", "test_library", "test_names", "test_query_suites",
-                   "test_surface"}
+                   "test_surface", "test_unused_parameters"}
 
 
 class Setting(NamedTuple):
