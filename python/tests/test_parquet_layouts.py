@@ -21,7 +21,8 @@ def one_page(folder, values, change=bytes, codec=UNCOMPRESSED, encoding="PLAIN")
     """A file of one required column, whose only page has gone through `change`."""
     path, column = folder / "a.parquet", pa.array(values)
     pq.write_table(pa.table([column], pa.schema([pa.field("x", column.type, False)])), path, compression="none",
-                   use_dictionary=False, column_encoding={"x": encoding}, write_statistics=False, store_schema=False)
+                   use_dictionary=False, column_encoding={"x": encoding}, write_statistics=False, store_schema=False,
+                   data_page_version="1.0")
     data = path.read_bytes()
     header, begin = read_struct(data, 4)
     body = change(data[begin:begin + header[3]])
