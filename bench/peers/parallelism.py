@@ -25,7 +25,7 @@ from query_suites import prepare, queries_of  # noqa: E402
 import cdask  # noqa: E402
 import cdask.dataframe as dd  # noqa: E402
 from cdask import _abi  # noqa: E402
-from cdask._watching import Watcher  # noqa: E402
+from cdask._computing._watching import Watcher  # noqa: E402
 from cdask.callbacks import TOLD, needed_by  # noqa: E402
 
 

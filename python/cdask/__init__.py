@@ -10,11 +10,13 @@ import sys
 if sys.version_info < (3, 10):
     raise ImportError("cdask needs Python 3.10 or newer, but this is " + sys.version.split()[0])
 
-from . import _abi, _absent, _dask_hooks, _dask_ml, _wiring, config, local, multiprocessing, threaded
-from ._annotations import annotate, get_annotations
-from ._collections import compute, explain, is_dask_collection, persist, visualize
-from ._dashboard import dashboard
-from ._dask_settings import get
+from . import _abi, _moved, _wiring, config, local, multiprocessing, threaded
+from ._for_dask import _dask_hooks, _dask_ml
+from ._support import _absent
+from ._binding._annotations import annotate, get_annotations
+from ._computing._collections import compute, explain, is_dask_collection, persist, visualize
+from ._binding._dashboard import dashboard
+from ._for_dask._dask_settings import get
 from .delayed import delayed
 from .local import get_sync
 
@@ -26,12 +28,13 @@ _missing = _absent.module_getattr(__name__, _absent.MODULE)
 
 def __getattr__(name):
     """Modules that `import dask` brings along are imported at their first use: some need pandas."""
-    if name in ("base", "datasets", "sizeof", "utils"):
+    if name in ("base", "datasets", "sizeof", "utils") or f"{__name__}.{name}" in _moved.PATHS:
         return importlib.import_module(f"{__name__}.{name}")
     return _missing(name)
 
 
 __version__ = _abi.dk_version().decode()
+_moved.install()
 _wiring.provide_upcalls()
 _dask_hooks.install()
 _dask_ml.install()

@@ -4,7 +4,9 @@ import logging
 import os
 import sys
 
-from . import _abi, _context, _forked, _logged, _tasks
+from . import _abi, _context, _tasks
+from ._binding import _logged
+from ._support import _forked
 
 
 def main():

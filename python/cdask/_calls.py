@@ -16,9 +16,10 @@ import zlib
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from . import _abi, _pickling
-from ._fixed_functions import remembered
-from ._stateless import is_stateless
+from . import _abi
+from ._serializing import _pickling
+from ._serializing._fixed_functions import remembered
+from ._serializing._stateless import is_stateless
 
 MARK = b"\0"  # begins a packed call, and no pickle
 KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a thread keeps; the newest may be larger

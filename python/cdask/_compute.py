@@ -12,15 +12,20 @@ from collections.abc import Sequence
 from concurrent.futures import CancelledError
 from typing import Any
 
-from . import _abi, _context, _endings, _exceptions, _forked, _pickled_exceptions, _replay, _signals, _tasks, _values, config
-from ._annotations import SubmitOptions
+from . import _abi, _context, _tasks, config
+from ._binding import _exceptions, _signals
+from ._computing import _endings, _replay
+from ._conversion import _values
+from ._serializing import _pickled_exceptions
+from ._support import _forked
+from ._binding._annotations import SubmitOptions
 from ._calls import Batch
-from ._clients import default_client, default_dask_client, is_dask_client, open_current_client
-from ._errors import check, taken, tell_part, text
-from ._kept_futures import kept_futures
-from ._lifetime import as_persisted
-from ._native_value import NativeValue
-from ._warnings import Told
+from ._support._clients import default_client, default_dask_client, is_dask_client, open_current_client
+from ._binding._errors import check, taken, tell_part, text
+from ._binding._kept_futures import kept_futures
+from ._binding._lifetime import as_persisted
+from ._conversion._native_value import NativeValue
+from ._binding._warnings import Told
 
 WISHES = ("workers", "resources", "retries", "priority", "allow_other_workers")
 GETS = {"sync": _abi.dk_get_sync, "threads": _abi.dk_get_threads, "processes": _abi.dk_get_processes}
@@ -171,7 +176,7 @@ def client_of(chosen):
 
 def is_foreign_get(chosen):
     """Whether it is a `get` function for Dask's graphs that is not of this package, such as dask.threaded.get."""
-    is_own = hasattr(chosen, "scheduler_name") or getattr(chosen, "__module__", None) == "cdask._dask_settings"
+    is_own = hasattr(chosen, "scheduler_name") or getattr(chosen, "__module__", None) == "cdask._for_dask._dask_settings"
     return callable(chosen) and not is_own and not client_of(chosen) and "dask" in sys.modules
 
 
@@ -398,7 +403,7 @@ def _perform(options, call):
 
 def _perform_on_dask(options, call):
     """Dask's client or `get` function waits in Python, which handles signals itself."""
-    from ._to_dask import ExternalGet, on_client
+    from ._on_dask._to_dask import ExternalGet, on_client
     if options.foreign_get:
         get = ExternalGet(options.filled, lambda graph: options.foreign_get(graph.tasks, graph.keys), None)
     else:

@@ -5,8 +5,10 @@ import functools
 import threading
 import types
 
-from . import _abi, _forked, _signals, _warnings, config
-from ._errors import call
+from . import _abi, config
+from ._binding import _signals, _warnings
+from ._support import _forked
+from ._binding._errors import call
 
 _lock = _forked.guarded(threading.Lock())
 _handle = None
@@ -41,7 +43,7 @@ def current():
 @_abi.dk_storage_driver
 def _serve_storage(file_system, request, error):
     """Every process has it, as any worker may be sent a file of fsspec."""
-    from ._storage_driver import serve
+    from ._binding._storage_driver import serve
     return serve(file_system, request[0], error[0])
 
 

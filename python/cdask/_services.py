@@ -7,10 +7,14 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from . import _abi, _calls, _context, _exceptions, _forked, _pickling, _stacks, _values
-from ._errors import call
-from ._pickled_exceptions import readable
-from ._requirements import OLDEST
+from . import _abi, _calls, _context
+from ._binding import _exceptions
+from ._binding._errors import call
+from ._conversion import _values
+from ._serializing import _pickling
+from ._serializing._pickled_exceptions import readable
+from ._support import _forked, _stacks
+from ._support._requirements import OLDEST
 from ._tasks import _awaited, _here, has_dask, parameters_of, running
 
 
@@ -75,8 +79,8 @@ def _ask_shard_store(task: Any, args: Any, nargs: int, result: Any, error: Any) 
     try:
         if "distributed" not in sys.modules or nargs < 2:
             return _abi.DK_OK
-        from ._native_value import NativeValue
-        from ._shard_store import answer
+        from ._conversion._native_value import NativeValue
+        from ._on_dask._shard_store import answer
         reply = answer(_values.python_of(args[0]), _values.view_of(args[1]),
                        *(_values.python_of(args[i]) for i in range(2, nargs)))
         result[0] = _abi.dk_value_ref(reply.value) if type(reply) is NativeValue else _values.plain(reply)

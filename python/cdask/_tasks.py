@@ -20,9 +20,13 @@ import threading
 import types
 from typing import NamedTuple
 
-from . import _abi, _context, _exceptions, _forked, _pickling, _task_state, _upcalls, _values
+from . import _abi, _context
+from ._binding import _exceptions
+from ._conversion import _values
+from ._serializing import _pickling, _task_state
+from ._support import _forked, _upcalls
 from ._calls import Apply, Call, Slot, filled  # noqa: F401 - pickles of earlier releases name them here
-from ._errors import call as check_call
+from ._binding._errors import call as check_call
 
 # Running
 

@@ -3,7 +3,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from . import _services, _upcalls
+from . import _services
+from ._support import _upcalls
 
 
 def reduce_lazy(lazy: Any) -> Any:

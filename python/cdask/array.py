@@ -2,7 +2,7 @@
 import importlib
 from typing import Any
 
-from ._dask_settings import adopt
+from ._for_dask._dask_settings import adopt
 
 __path__: list[str] = []  # its submodules are Dask's, too
 globals().update(adopt("array"))

@@ -5,11 +5,11 @@ import hashlib
 import importlib.util
 from typing import Any
 
-from . import _pickling
-from ._annotations import annotate, get_annotations
-from ._collections import compute, is_dask_collection, persist, visualize
+from ._binding._annotations import annotate, get_annotations
+from ._computing._collections import compute, is_dask_collection, persist, visualize
+from ._computing._traversal import collect, is_collection
+from ._serializing import _pickling
 from ._tasks import filled
-from ._traversal import collect, is_collection
 
 __all__ = ["annotate", "compute", "get_annotations", "is_dask_collection", "persist", "tokenize", "visualize"]
 

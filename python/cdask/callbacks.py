@@ -15,8 +15,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable
 from typing import Any, NamedTuple
 
-from . import _abi, _values
-from ._watching import Watcher
+from . import _abi
+from ._computing._watching import Watcher
+from ._conversion import _values
 
 __all__ = ["Callback", "add_callbacks"]
 

@@ -13,7 +13,7 @@ import copy
 import os
 import threading
 
-from ._forked import guarded
+from ._support._forked import guarded
 
 _lock = guarded(threading.Lock())
 _missing = object()

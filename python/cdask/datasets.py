@@ -4,7 +4,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from . import _dask_settings
+from ._for_dask import _dask_settings
 from .dataframe import DataFrame
 from .dataframe._random_series import random_series
 

@@ -3,14 +3,16 @@ import functools
 import operator
 import types
 
-from . import _abi, _collections, _compute, _context, _endings, _replay, _tasks, _values
-from ._annotations import annotations_of_call
-from ._clients import is_dask_future
-from ._collector import untrack
-from ._dask_protocol import DaskDelayed
-from ._lifetime import Handle, Lazy
+from . import _abi, _compute, _context, _tasks
+from ._computing import _collections, _endings, _replay
+from ._conversion import _values
+from ._binding._annotations import annotations_of_call
+from ._support._clients import is_dask_future
+from ._support._collector import untrack
+from ._on_dask._dask_protocol import DaskDelayed
+from ._binding._lifetime import Handle, Lazy
 from ._tasks import Call, Slot
-from ._traversal import _dataclass, collect, is_collection, is_lazy  # noqa: F401 - pickles name the first here
+from ._computing._traversal import _dataclass, collect, is_collection, is_lazy  # noqa: F401 - pickles name the first here
 
 __all__ = ["Delayed", "DelayedAttribute", "DelayedFunction", "GraphAttribute", "as_lazy", "collect", "delayed", "is_collection",
            "is_lazy", "make"]
@@ -70,7 +72,7 @@ def as_lazy(thing):
     """The lazy object of cdask that stands for `thing` among the arguments of a call."""
     if hasattr(type(thing), "_as_lazy"):
         return thing._as_lazy()
-    from ._from_dask import argument_of, lazy_of_future
+    from ._for_dask._from_dask import argument_of, lazy_of_future
     return lazy_of_future(thing) if is_dask_future(thing) else argument_of(thing)
 
 

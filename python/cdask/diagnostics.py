@@ -16,8 +16,10 @@ import sys
 import threading
 import time
 
-from . import _abi, _context, _errors, _shown
-from ._watching import Watcher
+from . import _abi, _context
+from ._binding import _errors
+from ._support import _shown
+from ._computing._watching import Watcher
 from .callbacks import Callback
 
 __all__ = ["CacheProfiler", "Callback", "Profile", "Profiler", "ProgressBar", "ResourceProfiler", "visualize"]
@@ -280,8 +282,8 @@ class CacheProfiler(Callback):
         """
         import pandas as pd
 
-        from . import _arrow
-        from ._collections import shown
+        from ._conversion import _arrow
+        from ._computing._collections import shown
         if not self.results:
             raise ValueError("visualize(): this CacheProfiler has not recorded anything yet")
         changes = sorted((time, amount) for one in self.results
@@ -350,7 +352,7 @@ def visualize(profilers, filename="profile.svg", show=True):
     ValueError
         There is not exactly one Profiler, or it has recorded nothing.
     """
-    from ._collections import shown
+    from ._computing._collections import shown
     profilers = profilers if isinstance(profilers, (list, tuple)) else [profilers]
     tasks = [one for one in profilers if isinstance(one, Profiler)]
     resources = [one for one in profilers if isinstance(one, ResourceProfiler)]

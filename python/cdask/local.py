@@ -10,8 +10,9 @@ import ctypes
 import operator
 import sys
 
-from . import _abi, _compute, _context, _tasks, _values
-from ._errors import call, check
+from . import _abi, _compute, _context, _tasks
+from ._conversion import _values
+from ._binding._errors import call, check
 from .delayed import _identity
 
 
@@ -26,7 +27,7 @@ def is_dask_graph(dsk):
 def _getter(name, title):
     def get(dsk, keys, num_workers=None, **unknown):
         if is_dask_graph(dsk):
-            from . import _from_dask
+            from ._for_dask import _from_dask
             return _from_dask.get(dsk, keys, **unknown, scheduler=name, **({"num_workers": num_workers} if num_workers else {}))
         return _run(dsk, keys, _compute.Options(name, num_workers=num_workers, **unknown))
     get.__name__ = get.__qualname__ = title

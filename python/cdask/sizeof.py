@@ -3,7 +3,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ._values import sizeof as _sizeof
+from ._conversion._values import sizeof as _sizeof
 
 __all__ = ["sizeof"]
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 import importlib
 from typing import Any
 
-from . import _sizes, _waiting
+from ._binding import _waiting
+from ._support import _sizes
 
 __all__ = ["format_bytes", "parse_bytes", "parse_timedelta"]
 

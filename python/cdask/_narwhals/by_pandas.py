@@ -10,7 +10,7 @@ import narwhals as nw
 import pandas as pd
 import pyarrow as pa
 
-from .. import _arrow, _carried, _logical, _nested
+from .._conversion import _arrow, _carried, _logical, _nested
 from ..dataframe import DataFrame, Series
 
 FUNCTIONS = {"list", "struct"}  # of the namespace; the others are methods of an expression

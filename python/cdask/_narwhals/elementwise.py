@@ -10,7 +10,7 @@ import narwhals as nw
 import numpy as np
 import pandas as pd
 
-from .. import _arrow
+from .._conversion import _arrow
 from ..dataframe import DataFrame, Series, to_datetime
 from .by_pandas import FUNCTIONS, by_pandas
 from .nodes import Node

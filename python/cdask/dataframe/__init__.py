@@ -1,9 +1,9 @@
 """Lazy partitioned dataframes under pandas' names.   Source: dask.dataframe."""
 import pandas as _pandas
 
-from .. import _absent, _redact
-from .. import _pandas_versions  # noqa: F401 - refuses versions that are too old, before another module fails on them
-from .._collections import compute
+from .._support import _absent, _redact
+from .._support import _pandas_versions  # noqa: F401 - refuses versions that are too old, before another module fails on them
+from .._computing._collections import compute
 from ..delayed import delayed
 from ._aggregation import Aggregation
 from ._calls._from_memory import from_arrow, from_dict, from_pandas, map_partitions, repartition
@@ -49,7 +49,7 @@ _delta_time_travel.note_chosen_versions()
 
 def __narwhals_namespace__(version):
     """Lets narwhals' functions take this module as their `backend`."""
-    from .._upcalls import narwhals_namespace
+    from .._support._upcalls import narwhals_namespace
     return narwhals_namespace(version)
 
 

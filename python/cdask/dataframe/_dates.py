@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from .. import _carried
+from .._conversion import _carried
 from ._expression._kinds import constructs
 from ._frames import Series
 

@@ -3,8 +3,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import _patches
-from .._after_import import after_import, if_dask_is_supported
+from .._support import _patches
+from .._support._after_import import after_import, if_dask_is_supported
 from ._frames import DataFrame, Series
 
 

@@ -7,10 +7,13 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .. import _abi, _absent, _arrow, _carried, _compute, _labels, _logical, _replay, _shown, _words
-from .._ignored import warn_of_unused
-from .._pandas_versions import IS_PANDAS_2, is_str
-from .._warnings import Told, advise
+from .. import _abi, _compute
+from .._computing import _replay
+from .._conversion import _arrow, _carried, _labels, _logical, _words
+from .._support import _absent, _shown
+from .._binding._ignored import warn_of_unused
+from .._support._pandas_versions import IS_PANDAS_2, is_str
+from .._binding._warnings import Told, advise
 from ..delayed import Delayed
 from ._calls._arguments import label_list, of_all_rows, operand, refuse_lazy
 from ._calls._from_memory import from_dict
@@ -523,7 +526,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
     boxplot = method_of("boxplot", 0)
 
     def __narwhals_lazyframe__(self):
-        from .._upcalls import narwhals_frame
+        from .._support._upcalls import narwhals_frame
         return narwhals_frame(self)
 
     @staticmethod

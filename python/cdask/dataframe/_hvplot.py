@@ -3,8 +3,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._after_import import after_import
-from .._pandas_versions import is_str
+from .._support._after_import import after_import
+from .._support._pandas_versions import is_str
 from .extensions import register_dataframe_accessor, register_series_accessor
 
 

@@ -8,8 +8,10 @@ from typing import Any
 
 import pandas as pd
 
-from .. import _abi, _absent, _carried, _labels
-from .._ignored import warn_of_unused
+from .. import _abi
+from .._binding._ignored import warn_of_unused
+from .._conversion import _carried, _labels
+from .._support import _absent
 from ._expression._collections import Collection
 from ._expression._index_levels import level_called, levels_of
 from ._expression._kinds import constructs

@@ -10,8 +10,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _arrow, _context
-from .._warnings import advise
+from .. import _abi, _context
+from .._binding._warnings import advise
+from .._conversion import _arrow
 from ._calls._arguments import name_list
 from ._frames import DataFrame
 

@@ -9,8 +9,8 @@ from collections import ChainMap
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from .. import _replay
-from .._lifetime import Lazy
+from .._binding._lifetime import Lazy
+from .._computing import _replay
 from ._expression._collections import Collection
 from ._expression._kinds import FrameBase, RowsBase
 from ._groups._group_functions import GroupWindows

@@ -6,9 +6,10 @@ from decimal import Decimal
 import numpy as np
 import pandas as pd
 
-from .. import _abi, _arrow, _carried, _labels, _logical
-from .._absent import missing
-from .._pandas_versions import is_str
+from .. import _abi
+from .._conversion import _arrow, _carried, _labels, _logical
+from .._support._absent import missing
+from .._support._pandas_versions import is_str
 from ..delayed import delayed
 from ._calls._arguments import operand
 from ._calls._from_memory import from_pandas

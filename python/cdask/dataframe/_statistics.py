@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._ignored import warn_of_unused
+from .._binding._ignored import warn_of_unused
 from ._calls._same_rows import side_by_side
 from ._expression._collections import Collection
 from ._expression._kinds import constructs

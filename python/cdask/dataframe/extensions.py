@@ -4,7 +4,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from .._warnings import advise
+from .._binding._warnings import advise
 from ._frames import DataFrame, Series
 from ._index import Index
 

@@ -12,7 +12,7 @@ an interpreter: those started by ``python -m cdask worker HOST:8786`` or by ``Cl
 from builtins import TimeoutError
 from concurrent.futures import CancelledError
 
-from .. import _absent
+from .._support import _absent
 from .actors import Actor, ActorFuture
 from .adaptive import Adaptive
 from .cancelled import FutureCancelledError, FuturesCancelledError

@@ -14,7 +14,7 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 from .. import _tasks
-from .._waiting import seconds
+from .._binding._waiting import seconds
 from .opened import client_for
 
 

@@ -5,7 +5,7 @@ import math
 import threading
 from collections import Counter
 
-from .._waiting import seconds
+from .._binding._waiting import seconds
 
 _logger = logging.getLogger("distributed.deploy.adaptive")
 

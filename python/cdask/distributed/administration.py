@@ -5,9 +5,10 @@ import time
 import uuid
 import warnings
 
-from .. import _abi, _pickling
-from .._annotations import listed
-from .._waiting import answered_within, awaited, seconds, waited
+from .. import _abi
+from .._serializing import _pickling
+from .._binding._annotations import listed
+from .._binding._waiting import answered_within, awaited, seconds, waited
 from . import plugins, versions
 from .answers import key_of, lines_of, pairs_of, raised_in
 from .futures_of import futures_of

@@ -4,10 +4,11 @@ import itertools
 import operator
 import sys
 
-from .. import _abi, _arrow, _compute, _values
-from .._clients import is_dask_client
-from .._lifetime import as_persisted
-from .._schema import description_of, frame_description, frame_of
+from .. import _abi, _compute
+from .._conversion import _arrow, _values
+from .._support._clients import is_dask_client
+from .._binding._lifetime import as_persisted
+from .._conversion._schema import description_of, frame_description, frame_of
 from ..delayed import Delayed, delayed
 from .futures import Future
 from .futures_of import futures_of
@@ -52,7 +53,7 @@ def futures_of_dasks_client(lazy):
     """The partitions of a collection that Dask's client has persisted; else an empty list."""
     if "distributed" not in sys.modules or not lazy._handle.is_persisted:
         return []
-    from .._dask_joint_plan import culled, joint_graphs
+    from .._on_dask._dask_joint_plan import culled, joint_graphs
     [graph] = joint_graphs([lazy._frame], None)
     futures = [task for key in graph.keys for task in culled(graph, [key]).tasks.values() if is_future_of_dask(task)]
     return futures if len(futures) == count_results(lazy) else []
@@ -130,7 +131,7 @@ def with_current_objects(result, kinds):
         return result
     import pyarrow as pa
 
-    from .. import _carried, _objects
+    from .._conversion import _carried, _objects
     for i, kind in enumerate(kinds):
         if kind == _carried.OBJECT and (strings := _objects.upgraded(result.column(i).to_pylist())):
             result = pa.RecordBatch.from_arrays([*result.columns[:i], pa.array(strings, result.column(i).type),

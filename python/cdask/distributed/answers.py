@@ -1,5 +1,5 @@
 """Converts answers of the scheduler and of workers to Python's objects."""
-from .. import _pickling
+from .._serializing import _pickling
 
 
 def key_of(key):

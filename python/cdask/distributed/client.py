@@ -4,10 +4,11 @@ import itertools
 import threading
 import weakref
 
-from .. import _upcalls, config
-from .._clients import current_client, open_current_client
-from .._ignored import warn_of_unused
-from .._waiting import seconds
+from .. import config
+from .._support import _upcalls
+from .._support._clients import current_client, open_current_client
+from .._binding._ignored import warn_of_unused
+from .._binding._waiting import seconds
 from . import for_dask
 from .absent import Absent
 from .administration import Administration

@@ -4,7 +4,7 @@ import threading
 import time
 
 from .. import _abi
-from .._waiting import waited
+from .._binding._waiting import waited
 from .gathering import handles_of
 
 

@@ -14,12 +14,13 @@ import os
 import threading
 import time
 
-from .. import _abi, _context, _tasks, _values
-from .._clients import by_handle, current_client, open_clients
-from .._dask_recovery import register_by_own_client
-from .._errors import call
-from .._ignored import warn_of_unused
-from .._waiting import seconds, waited, waited_with
+from .. import _abi, _context, _tasks
+from .._conversion import _values
+from .._support._clients import by_handle, current_client, open_clients
+from .._on_dask._dask_recovery import register_by_own_client
+from .._binding._errors import call
+from .._binding._ignored import warn_of_unused
+from .._binding._waiting import seconds, waited, waited_with
 from . import for_dask, said
 from .answers import raised_in
 from .deploy import LocalCluster

@@ -3,8 +3,8 @@ import threading
 import uuid
 import weakref
 
-from .. import _values
-from .._waiting import answered_within, seconds
+from .._conversion import _values
+from .._binding._waiting import answered_within, seconds
 from .client import get_client
 from .futures import Future
 

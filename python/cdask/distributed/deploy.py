@@ -11,10 +11,11 @@ import urllib.parse
 import warnings
 import weakref
 
-from .. import _abi, _context, _tasks, _upcalls
-from .._errors import call
-from .._ignored import warn_of_unused
-from .._sizes import parse_bytes
+from .. import _abi, _context, _tasks
+from .._support import _upcalls
+from .._binding._errors import call
+from .._binding._ignored import warn_of_unused
+from .._support._sizes import parse_bytes
 from . import local_settings, local_workers
 from .adaptive import Adaptive
 from .local_workers import Processes, Threads

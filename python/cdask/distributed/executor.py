@@ -3,7 +3,7 @@ import concurrent.futures
 import time
 import weakref
 
-from .._waiting import seconds
+from .._binding._waiting import seconds
 from .timeouts import as_every_kind
 from .waiting import wait as wait_for
 

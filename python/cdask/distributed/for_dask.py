@@ -3,10 +3,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from .. import _dask_settings, _forked, _patches
-from .._after_import import after_import, if_dask_is_supported
-from .._clients import newest_default, twins
-from .._requirements import require
+from .._for_dask import _dask_settings
+from .._support import _forked, _patches
+from .._support._after_import import after_import, if_dask_is_supported
+from .._support._clients import newest_default, twins
+from .._support._requirements import require
 
 DEFAULT_RANK = -1  # among Dask's default clients, which are numbered from 0: any of those wins
 

@@ -6,14 +6,16 @@ import logging
 import threading
 import time
 
-from .. import _abi, _context, _pickled_exceptions, _pickling, _values
-from .._dask_protocol import DaskDelayed
-from .._errors import call
-from .._kept_futures import KEPT
-from .._lifetime import Lazy
-from .._shown import escaped
-from .._values import typename
-from .._waiting import seconds
+from .. import _abi, _context
+from .._conversion import _values
+from .._serializing import _pickled_exceptions, _pickling
+from .._on_dask._dask_protocol import DaskDelayed
+from .._binding._errors import call
+from .._binding._kept_futures import KEPT
+from .._binding._lifetime import Lazy
+from .._support._shown import escaped
+from .._conversion._values import typename
+from .._binding._waiting import seconds
 from ..delayed import delayed
 from .cancelled import FutureCancelledError
 from .completion import until

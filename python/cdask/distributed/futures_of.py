@@ -1,7 +1,7 @@
 """Finds the futures inside lists, dicts and persisted collections.   Source: distributed.client.futures_of."""
-from .._dask_protocol import is_dask_collection
-from .._kept_futures import kept_futures
-from .._lifetime import Lazy
+from .._on_dask._dask_protocol import is_dask_collection
+from .._binding._kept_futures import kept_futures
+from .._binding._lifetime import Lazy
 from .futures import Future
 
 
@@ -46,8 +46,8 @@ def _find_futures(thing, found):
 
 
 def _futures_in_dask(collection):
-    from .._from_dask import futures_in
-    from .._to_dask import FutureRef
+    from .._for_dask._from_dask import futures_in
+    from .._on_dask._to_dask import FutureRef
     refs = futures_in(collection)
     return [ref.future if isinstance(ref, FutureRef) else ref.client.cdask_future(ref) for ref in refs
             if isinstance(ref, FutureRef) or hasattr(type(getattr(ref, "client", None)), "cdask_client")]

@@ -1,8 +1,9 @@
 """Fetches the results of futures."""
 from concurrent.futures import CancelledError
 
-from .. import _abi, _values
-from .._waiting import waited
+from .. import _abi
+from .._conversion import _values
+from .._binding._waiting import waited
 from .cancelled import FutureCancelledError
 from .handles import FutureHandles
 

@@ -6,7 +6,7 @@ import sys
 import threading
 from typing import Any
 
-from .. import _pickling
+from .._serializing import _pickling
 from .worker import get_worker
 
 _plugins: dict[str, Any] = {}  # by name

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from .. import _abi, config
-from .._errors import call
-from .._sizes import parse_bytes
+from .._binding._errors import call
+from .._support._sizes import parse_bytes
 
 INHERITED = "DASK_INTERNAL_INHERIT_CONFIG"  # read by cdask's workers, and by Dask in their tasks
 DIRECTORY = "temporary-directory"

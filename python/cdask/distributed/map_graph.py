@@ -4,9 +4,10 @@ from __future__ import annotations
 import ctypes
 from typing import Any
 
-from .. import _abi, _values, local
+from .. import _abi, local
+from .._binding._errors import check
 from .._calls import Call
-from .._errors import check
+from .._conversion import _values
 
 
 class MapGraph(local._Graph):

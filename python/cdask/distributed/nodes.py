@@ -8,7 +8,7 @@ from collections.abc import Generator
 from typing import Any
 
 from .. import _abi, _context, _tasks
-from .._errors import call
+from .._binding._errors import call
 from .opened import closers, end_with_interpreter
 from .security import tls_fields
 

@@ -4,8 +4,9 @@ import contextlib
 import functools
 import threading
 
-from .. import _context, _forked, _tasks, _upcalls
-from .._clients import open_clients, open_current_client
+from .. import _context, _tasks
+from .._support import _forked, _upcalls
+from .._support._clients import open_clients, open_current_client
 from .security import command_line_files
 
 task_clients = {}  # clients of tasks, by the scheduler's address

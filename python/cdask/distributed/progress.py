@@ -2,7 +2,7 @@
 import sys
 import time
 
-from .._waiting import seconds
+from .._binding._waiting import seconds
 from .completion import Tally
 from .futures_of import futures_of
 

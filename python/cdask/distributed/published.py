@@ -2,7 +2,8 @@
 import collections.abc
 import uuid
 
-from .. import _collections, _values
+from .._computing import _collections
+from .._conversion import _values
 from .answers import key_of
 from .futures_of import futures_of
 

@@ -12,10 +12,11 @@ import time
 from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
-from .. import _abi, _values
-from .._annotations import listed
-from .._errors import call
-from .._waiting import awaited
+from .. import _abi
+from .._binding._annotations import listed
+from .._binding._errors import call
+from .._binding._waiting import awaited
+from .._conversion import _values
 from .answers import key_of, pairs_of
 from .futures_of import futures_of
 

@@ -5,8 +5,8 @@ import inspect
 import time
 from typing import Any
 
-from .._ignored import warn_of_unused
-from .._redact import redacted
+from .._binding._ignored import warn_of_unused
+from .._support._redact import redacted
 from .opened import default_client
 
 

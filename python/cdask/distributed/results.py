@@ -6,10 +6,11 @@ import time
 import uuid
 from collections.abc import Iterator
 
-from .. import _abi, _values
-from .._annotations import listed
-from .._errors import call
-from .._waiting import seconds
+from .. import _abi
+from .._conversion import _values
+from .._binding._annotations import listed
+from .._binding._errors import call
+from .._binding._waiting import seconds
 from .answers import key_of
 from .futures import Future
 from .futures_of import futures_of

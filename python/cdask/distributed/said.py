@@ -8,7 +8,8 @@ import sys
 import warnings
 from typing import Any, TextIO
 
-from .. import _pickling, _tasks
+from .. import _tasks
+from .._serializing import _pickling
 from .opened import client_for
 
 

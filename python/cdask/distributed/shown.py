@@ -1,8 +1,8 @@
 """What notebooks show for clients and clusters."""
 import os
 
-from cdask import config
-from cdask._shown import escaped
+from .. import config
+from .._support._shown import escaped
 
 UNITS = [("PiB", 2**50), ("TiB", 2**40), ("GiB", 2**30), ("MiB", 2**20), ("kiB", 2**10)]
 

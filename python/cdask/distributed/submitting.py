@@ -2,16 +2,19 @@
 import array
 import ctypes
 
-from .. import _abi, _collections, _pickling, _tasks, _values, local
-from .._annotations import SubmitOptions
+from .. import _abi, _tasks, local
+from .._computing import _collections
+from .._conversion import _values
+from .._serializing import _pickling
+from .._binding._annotations import SubmitOptions
 from .._calls import Batch, Call, Keywords
-from .._collector import collector_paused
+from .._support._collector import collector_paused
 from .._compute import Options, run_on
-from .._errors import call
-from .._ignored import warn_of_unused
-from .._lifetime import Lazy
-from .._traversal import PLAIN
-from .._waiting import sent, waited
+from .._binding._errors import call
+from .._binding._ignored import warn_of_unused
+from .._binding._lifetime import Lazy
+from .._computing._traversal import PLAIN
+from .._binding._waiting import sent, waited
 from ..delayed import DelayedFunction, collect, delayed
 from . import actors as _actors
 from .executor import ClientExecutor
@@ -367,7 +370,7 @@ class Submitting:
         wanted = local._flat(keys)
         options = SubmitOptions(None, workers, resources, retries, priority, allow_other_workers, as_named=False)
         if local.is_dask_graph(dsk):
-            from .._from_dask import Converter
+            from .._for_dask._from_dask import Converter
             futures = self._begun_of(Converter(dsk, shares=False).lazies(wanted), options)
         else:
             for key in wanted:

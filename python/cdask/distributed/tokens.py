@@ -7,8 +7,8 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
-from .. import _values
 from .._calls import Batch, Keywords, Parts, SharedBuffers, parts_of
+from .._conversion import _values
 
 
 def random_token() -> str:

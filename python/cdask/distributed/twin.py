@@ -10,8 +10,9 @@ from typing import Any
 import distributed
 from dask.utils import ensure_dict
 
-from .. import _patches, _tasks
-from .._dask_api import LLGExpr, convert_legacy_graph
+from .. import _tasks
+from .._for_dask._dask_api import LLGExpr, convert_legacy_graph
+from .._support import _patches
 from .deploy import LocalCluster
 from .futures import Future
 

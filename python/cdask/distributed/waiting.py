@@ -5,7 +5,7 @@ import threading
 import time
 from concurrent.futures import CancelledError
 
-from .._waiting import seconds
+from .._binding._waiting import seconds
 from .actors import ActorFuture
 from .cancelled import FuturesCancelledError
 from .completion import Tally, until

@@ -4,7 +4,7 @@ import os
 
 from .. import _tasks
 from .._tasks import Reschedule  # noqa: F401: is one of ours
-from .._sizes import parse_bytes
+from .._support._sizes import parse_bytes
 from .local_workers import END, START
 from .nodes import Node
 from .opened import client_for

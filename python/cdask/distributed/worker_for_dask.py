@@ -27,7 +27,9 @@ from distributed.security import Security
 from distributed.threadpoolexecutor import thread_state as thread_of_pool
 from distributed.utils import LoopRunner, set_thread_state
 
-from .. import _dask_api, _pickling, _tasks  # noqa: F401 - the first refuses a Dask that is too old
+from .. import _tasks  # noqa: F401 - the first refuses a Dask that is too old
+from .._for_dask import _dask_api  # noqa: F401 - the first refuses a Dask that is too old
+from .._serializing import _pickling  # noqa: F401 - the first refuses a Dask that is too old
 from . import shuffles_for_dask
 from . import worker as own
 from .security import command_line_files

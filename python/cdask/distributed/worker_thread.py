@@ -7,8 +7,9 @@ import os
 import threading
 from typing import Any
 
-from .. import _abi, _context, _logged, _tasks
-from .._errors import call
+from .. import _abi, _context, _tasks
+from .._binding import _logged
+from .._binding._errors import call
 
 
 class WorkerThread:

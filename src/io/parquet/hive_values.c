@@ -1,5 +1,6 @@
 /* The values and types of keys as strings, in both directions.
- * Source: str() of Python and pandas; python/cdask/_carried.py for what stands for carried types.
+ * Source: str() of Python and pandas; python/cdask/_conversion/_carried.py for what stands for
+ * carried types.
  */
 #include "base/plain.h"
 #include "column/kernels/cast/cast.h"

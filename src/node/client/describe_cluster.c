@@ -7,7 +7,8 @@
 #define TIMEOUT_S 10
 
 #define NTHREADS_MAX 4096
-/* The memory limit of a worker that has not started yet. python/cdask/_to_dask.py has the same. */
+/* The memory limit of a worker that has not started yet. python/cdask/_on_dask/_to_dask.py has the
+ * same. */
 #define EXPECTED_NBYTES ((int64_t)2 << 30)
 
 static void add_worker(struct cluster_shape *shape, const struct wire_value *worker)
@@ -19,7 +20,7 @@ static void add_worker(struct cluster_shape *shape, const struct wire_value *wor
         nthreads = 1;
     cluster_shape_add(shape, (int32_t)nthreads, limit);
     shape->serves_shards &= wire_find(wire_find(worker, "resources"), RESOURCE_NATIVE) != NULL;
-    /* python/cdask/_scheduler_plugin.py marks the workers. */
+    /* python/cdask/_on_dask/_scheduler_plugin.py marks the workers. */
     shape->stores_shards &= wire_find(worker, "cdask_stores_shards") != NULL;
 }
 

@@ -12,8 +12,10 @@ from typing import Any, SupportsIndex
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried, _context, _labels, _lifetime, _logical
-from ..._dask_protocol import is_dask_collection
+from ... import _abi, _context
+from ..._binding import _lifetime
+from ..._conversion import _carried, _labels, _logical
+from ..._on_dask._dask_protocol import is_dask_collection
 from ...delayed import Delayed
 from ._from_memory import from_pandas
 

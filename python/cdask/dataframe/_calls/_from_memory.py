@@ -3,11 +3,12 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _context, _logical, _nested
-from ..._date32 import with_day_counts
-from ..._lifetime import Lazy
-from ..._pandas_versions import is_str
-from ..._uuids import with_uuids
+from ... import _abi, _context
+from ..._conversion import _arrow, _carried, _logical, _nested
+from ..._conversion._date32 import with_day_counts
+from ..._binding._lifetime import Lazy
+from ..._support._pandas_versions import is_str
+from ..._conversion._uuids import with_uuids
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._types._carried_labels import type_of_labels, with_type_of_labels
 from .._types._nullable import plain, types_of, with_types

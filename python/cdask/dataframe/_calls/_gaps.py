@@ -4,7 +4,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from ... import _abi, _arrow
+from ... import _abi
+from ..._conversion import _arrow
 from .._expression._kinds import FrameBase, RowBase, SeriesBase
 from .._types._arrow_backed import kinds_of
 from ._arguments import operand

@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._warnings import advise
+from ..._binding._warnings import advise
 from .._expression._kinds import SeriesBase
 from ._arguments import operand
 from ._native import made_of

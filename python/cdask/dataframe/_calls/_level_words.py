@@ -8,8 +8,9 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _arrow, _labels
-from ..._pandas_versions import STR
+from ... import _abi
+from ..._conversion import _arrow, _labels
+from ..._support._pandas_versions import STR
 from .._expression._index_levels import LENGTH, levels_of, split_levels, with_levels_described
 from .._expression._kinds import new_series
 from .._types._categories import dtype_of, is_ordered

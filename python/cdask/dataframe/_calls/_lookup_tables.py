@@ -6,7 +6,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._pandas_versions import STR, holds_strings, is_str
+from ..._support._pandas_versions import STR, holds_strings, is_str
 from .._support._exact_results import EXACT_IN_FLOAT
 from .._types._categories import as_values
 from ._from_memory import from_pandas

@@ -3,7 +3,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from ... import _abi, _labels
+from ... import _abi
+from ..._conversion import _labels
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_frame
 from ._arguments import label_list

@@ -10,8 +10,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried, _logical
-from ..._pandas_versions import IS_PANDAS_2, holds_strings
+from ..._conversion import _carried, _logical
+from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from ._members import LISTS
 
 

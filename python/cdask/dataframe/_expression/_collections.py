@@ -5,7 +5,11 @@ errors. Methods of pandas that the library does not support are missing here, so
 """
 import ctypes
 
-from ... import _abi, _arrow, _carried, _collections, _compute, _errors, _labels, _lifetime, _shown
+from ... import _abi, _compute
+from ..._binding import _errors, _lifetime
+from ..._computing import _collections
+from ..._conversion import _arrow, _carried, _labels
+from ..._support import _shown
 
 
 MISSING = """Whether each value is {what}.

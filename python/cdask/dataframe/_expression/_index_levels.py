@@ -6,8 +6,9 @@ import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from ... import _abi, _labels
-from ..._lifetime import Lazy
+from ... import _abi
+from ..._binding._lifetime import Lazy
+from ..._conversion import _labels
 from ._kinds import new_series
 
 if TYPE_CHECKING:

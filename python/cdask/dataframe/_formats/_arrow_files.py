@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from ... import _abi, _context
-from ..._warnings import Told
+from ..._binding._warnings import Told
 from .._calls._arguments import name_list, refuse
 from .._expression._kinds import new_frame
 from .._operations._sorting import with_index_of

@@ -6,8 +6,9 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _labels, _tasks
-from ..._sizes import parse_bytes
+from ... import _tasks
+from ..._conversion import _labels
+from ..._support._sizes import parse_bytes
 from .._functions._mapped import Made, from_calls
 from .._functions._meta import as_meta
 from .._operations._logical_columns import wide_type_like

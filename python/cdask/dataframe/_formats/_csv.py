@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ... import _abi, _context, _labels
-from ..._warnings import Told, advise
+from ... import _abi, _context
+from ..._binding._warnings import Told, advise
+from ..._conversion import _labels
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame
 from .._types._nullable import with_given_types

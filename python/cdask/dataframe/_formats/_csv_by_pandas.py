@@ -16,9 +16,9 @@ from typing import Any, NamedTuple
 
 import pandas as pd
 
-from ..._ignored import without_ignored
-from ..._pandas_versions import holds_strings
-from ..._warnings import advise, tell_of_data
+from ..._binding._ignored import without_ignored
+from ..._binding._warnings import advise, tell_of_data
+from ..._support._pandas_versions import holds_strings
 from .._calls._from_memory import from_pandas
 from .._functions._dispatch import dispatch
 from ._by_files import from_parts, lines_between, nbytes, read_files, with_path

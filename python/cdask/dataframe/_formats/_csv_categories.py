@@ -5,8 +5,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _arrow
-from ..._pandas_versions import STR
+from ..._conversion import _arrow
+from ..._support._pandas_versions import STR
 from .._operations._conversions import to_timedelta
 
 

@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 from pandas._libs.parsers import STR_NA_VALUES
 
-from ..._pandas_versions import STR
+from ..._support._pandas_versions import STR
 from .._functions._rowwise import rowwise
 
 SAMPLE_ROWS = 1000

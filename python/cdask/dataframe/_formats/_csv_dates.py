@@ -4,7 +4,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _labels
+from ... import _abi
+from ..._conversion import _labels
 from .._calls._arguments import name_list, number_list
 from ._probes import probed
 from ._text_types import given_for

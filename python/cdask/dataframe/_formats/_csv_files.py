@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ... import _abi, _context
-from ..._warnings import advise
+from ..._binding._warnings import advise
 
 COMPRESSED = (".gz", ".bz2", ".xz", ".zip", ".zst", ".lz4")
 

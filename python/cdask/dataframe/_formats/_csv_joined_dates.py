@@ -5,8 +5,8 @@ import functools
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ... import _labels
-from ..._pandas_versions import IS_PANDAS_2
+from ..._conversion import _labels
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._operations._to_datetime import to_datetime
 from ._csv_converters import with_strings
 from ._csv_rows import index_column, labelled

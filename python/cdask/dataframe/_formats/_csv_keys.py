@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ... import _labels
+from ..._conversion import _labels
 from ._csv_dates import single_columns
 
 

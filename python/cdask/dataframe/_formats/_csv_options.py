@@ -3,7 +3,7 @@ from typing import Any, NamedTuple
 
 from pandas.api.extensions import no_default
 
-from ..._pandas_versions import IS_PANDAS_2
+from ..._support._pandas_versions import IS_PANDAS_2
 
 
 class Option(NamedTuple):

@@ -3,8 +3,9 @@ import operator
 import re
 from typing import Any
 
-from ... import _abi, _compute, _labels
-from ..._warnings import advise
+from ... import _abi, _compute
+from ..._binding._warnings import advise
+from ..._conversion import _labels
 from .._calls._arguments import name_list, number_list
 
 BAD_LINES = {"error": _abi.DK_BAD_LINES_ERROR, "skip": _abi.DK_BAD_LINES_SKIP, "warn": _abi.DK_BAD_LINES_WARN}

@@ -5,8 +5,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _arrow, _logical
-from ..._pandas_versions import is_str
+from ..._conversion import _arrow, _logical
+from ..._support._pandas_versions import is_str
 from .._operations._nested_columns import with_arrow_nested
 from .._types._arrow_backed import has_backed_form, with_marks
 

@@ -14,9 +14,10 @@ import pandas as pd
 import pyarrow as pa
 from pandas.io.common import get_handle
 
-from ... import _abi, _arrow, _carried, _labels, _logical, _nested, _tasks, _values
-from ..._pandas_versions import IS_PANDAS_2
-from ..._uuids import UUID
+from ... import _abi, _tasks
+from ..._conversion import _arrow, _carried, _labels, _logical, _nested, _values
+from ..._conversion._uuids import UUID
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._stored_values import with_json_values
 from .._support._typed import with_columns
 from .._types._nullable import Restored, restoring, types_with_labels

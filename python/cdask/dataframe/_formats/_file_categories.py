@@ -11,8 +11,10 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _context, _errors
-from ..._warnings import Told, advise
+from ... import _abi, _context
+from ..._binding import _errors
+from ..._binding._warnings import Told, advise
+from ..._conversion import _arrow
 from .._calls._arguments import name_list
 from .._expression._index_levels import with_labels
 from .._expression._kinds import new_frame

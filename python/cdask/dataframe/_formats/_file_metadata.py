@@ -8,7 +8,8 @@ from typing import Any
 
 import pyarrow as pa
 
-from ... import _abi, _context, _errors
+from ... import _abi, _context
+from ..._binding import _errors
 
 
 def exported_schema(function: Any, path: str) -> tuple[pa.Schema, int]:

@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _nested
+from ..._conversion import _nested
 from .._functions._rowwise import rowwise
 from .._operations._nested_columns import with_suffix
 from ._file_types import is_foreign

@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar, cast
 
-from ..._signals import interruptible
+from ..._binding._signals import interruptible
 from ._storage import Storage, Url, is_url
 from ._storage_options import foreign_options, native_options
 
@@ -63,7 +63,7 @@ def is_address(path: Any) -> bool:
 
 def in_fsspec(system: Any, paths: list[str]) -> tuple[list[str], Storage]:
     """The URLs and the storage for paths of a file system."""
-    from ..._storage_driver import FileSystem, name_of
+    from ..._binding._storage_driver import FileSystem, name_of
     protocol = system.protocol if isinstance(system.protocol, str) else system.protocol[0]
     is_plain = not any(map(is_url, paths))
     root = "/" if is_plain and all(one.startswith("/") for one in paths) else ""

@@ -6,7 +6,7 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _carried, _logical
+from ..._conversion import _carried, _logical
 from .._types._arrow_backed import with_marks
 from .._types._carried_labels import with_backed_index, with_type_of_labels
 from .._types._nullable import with_types

@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 import pyarrow.compute as pc
 
-from ..._pandas_versions import STR
+from ..._support._pandas_versions import STR
 from .._types._arrow_backed import has_instants, parsed_instant
 from .._types._categories import dtype_of
 

@@ -11,7 +11,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._pandas_versions import holds_strings
+from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import name_list
 from ._filters import COMPARISONS, Groups, columns_of
 from ._key_conditions import prune

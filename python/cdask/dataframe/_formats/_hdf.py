@@ -10,8 +10,9 @@ import tempfile
 from collections.abc import Sequence
 from typing import Any
 
-from ... import _abi, _context, _errors
-from ..._pandas_versions import IS_PANDAS_2
+from ... import _abi, _context
+from ..._binding import _errors
+from ..._support._pandas_versions import IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from ._by_files import from_parts
 from ._encoders import with_nanoseconds

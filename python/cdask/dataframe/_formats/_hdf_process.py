@@ -15,7 +15,7 @@ import threading
 import warnings
 from typing import Any
 
-from ..._warnings import _callers_level
+from ..._binding._warnings import _callers_level
 from ._storage import RemoteFile, download, is_url
 
 PROGRAM = os.path.join(os.path.dirname(__file__), "_hdf_tables.py")

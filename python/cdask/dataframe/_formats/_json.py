@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Any, cast
 import pandas as pd
 from pandas.io.common import get_handle
 
-from ... import _abi, _context, _logical
-from ..._ignored import warn_of_unused
-from ..._warnings import advise
+from ... import _abi, _context
+from ..._binding._ignored import warn_of_unused
+from ..._binding._warnings import advise
+from ..._conversion import _logical
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame
 from .._functions._dispatch import dispatch

@@ -14,7 +14,7 @@ import dateutil.parser
 import numpy as np
 import pandas as pd
 
-from ..._warnings import advise
+from ..._binding._warnings import advise
 
 EQUALITIES = ("=", "==", "!=", "in", "not in")
 BOOLS = {"true": True, "false": False, "1": True, "0": False}

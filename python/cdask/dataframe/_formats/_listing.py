@@ -6,7 +6,8 @@ import os
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from ... import _abi, _context, _errors
+from ... import _abi, _context
+from ..._binding import _errors
 from .._calls._arguments import name_list
 from ._storage import located
 

@@ -13,8 +13,9 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from ... import _abi, _arrow, _carried, _logical
-from ..._warnings import advise
+from ... import _abi
+from ..._binding._warnings import advise
+from ..._conversion import _arrow, _carried, _logical
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._expression._collections import Collection

@@ -12,9 +12,9 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi, _context
-from ..._ignored import warn_of_unused, without_ignored
-from ..._labels import listed
-from ..._warnings import Told
+from ..._binding._ignored import warn_of_unused, without_ignored
+from ..._binding._warnings import Told
+from ..._conversion._labels import listed
 from .._calls._arguments import name_list, refuse
 from .._expression._kinds import new_frame
 from .._functions._dispatch import dispatch

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ... import _abi
-from ..._labels import listed
+from ..._conversion._labels import listed
 from ._by_files import from_parts
 from ._filters import Groups, mask_of
 from ._parquet_keys import keys_of

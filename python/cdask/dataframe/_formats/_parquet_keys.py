@@ -9,7 +9,9 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _context, _errors
+from ... import _abi, _context
+from ..._binding import _errors
+from ..._conversion import _arrow
 from .._calls._arguments import name_list
 from .._types._nullable import is_restored, typed
 from ._storage import located

@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _carried
+from ..._conversion import _carried
 from .._calls._arguments import refuse
 from .._functions._rowwise import rowwise
 from .._operations._concat import concat

@@ -7,7 +7,9 @@ import os
 import secrets
 from typing import Any
 
-from ... import _abi, _context, _errors, _values
+from ... import _abi, _context
+from ..._binding import _errors
+from ..._conversion import _values
 from .._calls._arguments import name_list
 from ._file_systems import place_of
 from ._listing import list_files

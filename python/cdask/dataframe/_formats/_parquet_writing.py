@@ -17,8 +17,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried, _labels
-from ..._warnings import advise
+from ... import _abi
+from ..._binding._warnings import advise
+from ..._conversion import _carried, _labels
 from .._calls._arguments import label_list, name_list
 from .._expression._collections import Collection
 from .._types._arrow_backed import arrow_times

@@ -5,8 +5,9 @@ import contextlib
 import ctypes
 from typing import Any
 
-from ... import _abi, _arrow, _compute
-from ..._warnings import Told
+from ... import _abi, _compute
+from ..._binding._warnings import Told
+from ..._conversion import _arrow
 
 
 class Unobserved(_compute.Options):

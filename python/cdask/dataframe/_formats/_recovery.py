@@ -4,7 +4,8 @@ from __future__ import annotations
 import os
 from typing import Any
 
-from ... import _abi, _context, _errors
+from ... import _abi, _context
+from ..._binding import _errors
 from ._file_systems import with_storage
 from ._write_calls import local_path
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _arrow, _carried, _logical
+from ..._conversion import _arrow, _carried, _logical
 from ._database import Database, sqlalchemy
 from ._sql_filters import Dialect, Operand, operand_of
 from ._sql_types import (

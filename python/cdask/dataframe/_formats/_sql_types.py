@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried, _logical
+from ..._conversion import _carried, _logical
 from .._functions._meta import example
 from ._database import MYSQL, sqlalchemy
 from ._sql_filters import DAY, EXACT_MAX

@@ -9,9 +9,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried, _labels, _logical
-from ..._collections import compute as compute_all
-from ..._portable import steps_of
+from ..._computing._collections import compute as compute_all
+from ..._computing._portable import steps_of
+from ..._conversion import _carried, _labels, _logical
 from ...delayed import delayed
 from .._expression._collections import Collection
 from .._types._nullable import types_with_labels, with_plain_times

@@ -11,7 +11,8 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 from typing import IO, Any
 
-from ... import _abi, _context, _errors, _signals
+from ... import _abi, _context
+from ..._binding import _errors, _signals
 from .._calls._arguments import name_list
 
 URL = re.compile(r"(?!file://|local://)[A-Za-z0-9][\w+.-]+://")

@@ -1,4 +1,4 @@
-"""Columns of logical types (../_logical.py) in CSV and JSON: translates the options of the readers and of to_json()."""
+"""Columns of logical types (_conversion/_logical.py) in CSV and JSON: translates the options of the readers and of to_json()."""
 from __future__ import annotations
 
 from collections import defaultdict
@@ -8,10 +8,11 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _logical
-from ..._date32 import as_dates
-from ..._pandas_versions import IS_PANDAS_2, TIME_UNIT
-from ..._uuids import UUID
+from ... import _abi
+from ..._conversion import _arrow, _logical
+from ..._conversion._date32 import as_dates
+from ..._conversion._uuids import UUID
+from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT
 from .._types._arrow_backed import dtype_of_name
 
 COARSE_DURATIONS = ("timedelta64[s]", "timedelta64[ms]", "timedelta64[us]")  # which the library parses as wide ones

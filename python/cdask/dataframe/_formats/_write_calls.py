@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from ... import _abi, _compute
-from ..._warnings import advise
+from ..._binding._warnings import advise
 from ...delayed import Delayed, delayed
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame

@@ -12,8 +12,8 @@ from typing import IO, Any, cast
 import pandas as pd
 
 from ... import _abi
-from ..._ignored import warn_of_unused
-from ..._warnings import advise
+from ..._binding._ignored import warn_of_unused
+from ..._binding._warnings import advise
 from ...delayed import delayed
 from .._types._nullable import with_plain_times
 from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, for_json, needs_encoder

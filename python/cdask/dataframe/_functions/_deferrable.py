@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 
-from ... import _carried
+from ..._conversion import _carried
 from .._calls._same_rows import is_beside
 
 OPERATORS = frozenset(f"__{name}__" for name in (

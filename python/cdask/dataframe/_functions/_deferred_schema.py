@@ -11,7 +11,8 @@ import functools
 from collections.abc import Callable
 from typing import Any
 
-from ... import _collections, _compute, _replay
+from ... import _compute
+from ..._computing import _collections, _replay
 from ._deferrable import METHODS, OPERATORS, drops_index, is_deferrable, is_selection, writes_no_index
 
 OF_DRAFT = frozenset(("columns", "divisions", "dtype", "dtypes", "known_divisions", "name", "ndim", "npartitions",

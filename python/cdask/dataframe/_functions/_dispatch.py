@@ -10,7 +10,7 @@ import functools
 from collections.abc import Callable
 from typing import Any
 
-from ..._ignored import TUNING
+from ..._binding._ignored import TUNING
 from ._gather import tell_of_gathering, with_all_rows
 from ._methods import Method
 from ._rowwise import rowwise

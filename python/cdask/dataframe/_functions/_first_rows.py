@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi, _tasks
-from ..._pandas_versions import STR
+from ..._support._pandas_versions import STR
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, numbered, side_by_side
 from ._untyped_results import concatenated, pickled

@@ -9,10 +9,11 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _context, _tasks, _values
-from ..._dask_protocol import is_dask_collection
-from ..._known_call import KnownCall
-from ..._lifetime import Lazy
+from ... import _abi, _context, _tasks
+from ..._binding._lifetime import Lazy
+from ..._computing._known_call import KnownCall
+from ..._conversion import _arrow, _values
+from ..._on_dask._dask_protocol import is_dask_collection
 from ...delayed import Delayed
 from .._calls._from_memory import from_pandas
 
@@ -37,7 +38,7 @@ def from_delayed_calls(function: Callable, calls: Sequence[tuple], meta: Any, la
     if not items or not all(isinstance(one, Delayed) or is_dask_collection(one) for one in items):
         return None
     if dasks := [one for one in items if not isinstance(one, Delayed)]:
-        from ..._from_dask import arguments_of
+        from ..._for_dask._from_dask import arguments_of
         converted = iter(arguments_of(dasks))
         items = [one if isinstance(one, Delayed) else next(converted) for one in items]
     parts = [known_call(function, item, call[1:], label) for item, call in zip(items, calls, strict=True)]

@@ -7,10 +7,12 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _compute, _context, _pickling, _tasks, _values
-from ..._dask_protocol import default_dask_client, is_dask_collection
-from ..._schema import Schema
-from ..._table_versions import Versioned, versions_of
+from ... import _abi, _compute, _context, _tasks
+from ..._binding._table_versions import Versioned, versions_of
+from ..._conversion import _values
+from ..._conversion._schema import Schema
+from ..._on_dask._dask_protocol import default_dask_client, is_dask_collection
+from ..._serializing import _pickling
 from ...delayed import Delayed, as_lazy, delayed, is_lazy
 from .._calls._from_memory import from_pandas
 
@@ -46,7 +48,7 @@ def versions_behind(calls: Sequence[tuple]) -> str:
     """Those of the tables that the first arguments read (cdask/snapshot.h)."""
     items: list[Any] = [call[0] for call in calls if isinstance(call[0], Delayed)]
     if Versioned.is_in_use:
-        from ..._from_dask import arguments_of
+        from ..._for_dask._from_dask import arguments_of
         items += arguments_of([call[0] for call in calls if is_dask_collection(call[0])])
     if not items:
         return ""

@@ -7,8 +7,9 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _arrow
-from ..._warnings import advise
+from ... import _abi
+from ..._binding._warnings import advise
+from ..._conversion import _arrow
 from ...delayed import delayed
 from .._support._mixed import Mixed
 from .._types._nullable import plain

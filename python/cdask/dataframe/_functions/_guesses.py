@@ -12,8 +12,10 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _carried, _labels, _replay, _tasks
-from ..._pandas_versions import STR
+from ... import _tasks
+from ..._computing import _replay
+from ..._conversion import _carried, _labels
+from ..._support._pandas_versions import STR
 from .._support._exact_results import EXACT_IN_FLOAT
 from .._support._typed import nullable, type_with_na
 from ._fitting import as_rows, columns_of, fitted, is_convertible, numpy_dtype

@@ -5,7 +5,8 @@ from __future__ import annotations
 import binascii
 from typing import Any
 
-from ... import _pickling, _tasks
+from ... import _tasks
+from ..._serializing import _pickling
 from .._translation._conditions import native
 
 

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 import pandas as pd
 
 from ... import _abi
-from ..._pandas_versions import holds_strings
+from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import operand
 from .._calls._native import made_of, size_of
 from .._calls._same_rows import columns_of, labelled, named_like, numbered

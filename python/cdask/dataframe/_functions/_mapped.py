@@ -10,10 +10,12 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _replay, _tasks
-from ..._dask_protocol import is_dask_collection
-from ..._ignored import DEFAULT_TRUE, IGNORED, warn_of_unused
-from ..._portable import Portable
+from ... import _abi, _tasks
+from ..._binding._ignored import DEFAULT_TRUE, IGNORED, warn_of_unused
+from ..._computing import _replay
+from ..._computing._portable import Portable
+from ..._conversion import _arrow
+from ..._on_dask._dask_protocol import is_dask_collection
 from ...delayed import Delayed, collect, delayed
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import is_beside

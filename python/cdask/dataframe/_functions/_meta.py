@@ -7,10 +7,13 @@ from decimal import Decimal
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _collections, _labels, _lifetime, _logical, _replay, _tasks
-from ..._dask_protocol import is_dask_collection
-from ..._pandas_versions import is_str
-from ..._warnings import advise
+from ... import _abi, _tasks
+from ..._binding import _lifetime
+from ..._computing import _collections, _replay
+from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._on_dask._dask_protocol import is_dask_collection
+from ..._support._pandas_versions import is_str
+from ..._binding._warnings import advise
 from .._calls._level_words import with_known_categories
 from .._types._nullable import as_for_user, types_of
 

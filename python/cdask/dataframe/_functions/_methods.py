@@ -6,7 +6,7 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _forked
+from ..._support import _forked
 
 LOOKED_UP = "isin map replace"  # methods that may find a value in any row of a lazy argument
 

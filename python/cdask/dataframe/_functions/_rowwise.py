@@ -11,7 +11,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried, _replay, _tasks
+from ... import _abi, _tasks
+from ..._computing import _replay
+from ..._conversion import _carried
 from ...delayed import collect
 from .._calls._gaps import for_function, with_new_gaps
 from .._calls._same_rows import beside, columns_of, is_beside, is_matched_by_position, labelled, share_partitions, side_by_side

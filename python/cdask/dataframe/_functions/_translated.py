@@ -7,8 +7,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _collections, _compute, _replay, _tasks
-from ..._pandas_versions import STR
+from ... import _abi, _compute, _tasks
+from ..._computing import _collections, _replay
+from ..._conversion import _arrow
+from ..._support._pandas_versions import STR
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed

@@ -9,9 +9,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _pickling, _tasks
-from ..._labels import level_values
-from ..._pandas_versions import IS_PANDAS_2, STR
+from ... import _tasks
+from ..._conversion._labels import level_values
+from ..._serializing import _pickling
+from ..._support._pandas_versions import IS_PANDAS_2, STR
 from .._calls._arguments import refuse_lazy
 from .._support._typed import typed
 from ._fitting import as_rows, columns_of, is_convertible, is_unknown

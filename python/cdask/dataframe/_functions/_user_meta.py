@@ -18,8 +18,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _compute, _replay, _tasks, config
-from ..._warnings import advise
+from ... import _abi, _compute, _tasks, config
+from ..._binding._warnings import advise
+from ..._computing import _replay
+from ..._conversion import _arrow, _carried
 from .._calls._from_memory import from_pandas
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._support._shared_work import shares_python_tasks

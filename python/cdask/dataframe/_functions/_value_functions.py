@@ -8,7 +8,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _labels, _tasks
+from ... import _tasks
+from ..._conversion import _labels
 from .._calls._native import as_declared
 from .._calls._same_rows import labelled
 from .._support._exact_results import with_exact_integers

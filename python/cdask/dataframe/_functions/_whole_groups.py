@@ -7,8 +7,9 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _carried
-from ..._pandas_versions import holds_strings
+from ... import _abi
+from ..._conversion import _carried
+from ..._support._pandas_versions import holds_strings
 from .._calls._same_rows import beside
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame

@@ -12,8 +12,8 @@ import pandas as pd
 from pandas.api.typing import SeriesGroupBy
 
 from ... import _abi
-from ..._ignored import TUNING
-from ..._warnings import advise
+from ..._binding._ignored import TUNING
+from ..._binding._warnings import advise
 from .._calls._same_rows import side_by_side
 from .._operations._distinct import spread_out
 from .._operations._group_keys import grouped

@@ -12,8 +12,9 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _carried, _logical, _nested
-from ..._pandas_versions import IS_PANDAS_2, STR, is_str
+from ... import _abi
+from ..._conversion import _carried, _logical, _nested
+from ..._support._pandas_versions import IS_PANDAS_2, STR, is_str
 from .._calls._arguments import operand
 from .._calls._native import as_declared, made_of
 from .._functions._meta import as_described, example_index

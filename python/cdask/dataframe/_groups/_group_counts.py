@@ -6,7 +6,7 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _carried, _labels
+from ..._conversion import _carried, _labels
 from .._calls._level_words import remember
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of

@@ -3,7 +3,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..._pandas_versions import IS_PANDAS_2
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._same_rows import side_by_side
 from .._operations._columns import Common
 from ._group_labels import as_visited

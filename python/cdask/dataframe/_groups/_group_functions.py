@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ... import _abi, _tasks
-from ..._pandas_versions import IS_PANDAS_2
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import columns_of as split_columns
 from .._calls._same_rows import side_by_side

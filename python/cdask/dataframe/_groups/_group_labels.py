@@ -7,9 +7,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _labels
-from ..._lifetime import Lazy
-from ..._pandas_versions import IS_PANDAS_2, is_str
+from ... import _abi
+from ..._binding._lifetime import Lazy
+from ..._conversion import _labels
+from ..._support._pandas_versions import IS_PANDAS_2, is_str
 from .._calls._gaps import with_new_gaps
 from .._calls._level_words import in_order_like, remember
 from .._calls._native import made_of

@@ -11,7 +11,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _labels
+from ... import _abi
+from ..._conversion import _labels
 from .._calls._level_words import remember
 from .._calls._same_rows import columns_of, is_beside
 from .._expression._kinds import SeriesBase, new_series

@@ -8,7 +8,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _labels
+from ... import _abi
+from ..._conversion import _labels
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame

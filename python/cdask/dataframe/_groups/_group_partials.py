@@ -12,8 +12,10 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _labels, _pickling
-from ..._pandas_versions import STR, strings_from_arrow
+from ... import _abi
+from ..._conversion import _labels
+from ..._serializing import _pickling
+from ..._support._pandas_versions import STR, strings_from_arrow
 from .._expression._kinds import new_scalar
 from .._functions._meta import example_index
 from .._functions._untyped_results import pickled

@@ -10,8 +10,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried, _logical
-from ..._pandas_versions import IS_PANDAS_2, holds_strings, is_str
+from ... import _abi
+from ..._conversion import _carried, _logical
+from ..._support._pandas_versions import IS_PANDAS_2, holds_strings, is_str
 from .._calls._level_words import in_order_like
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of

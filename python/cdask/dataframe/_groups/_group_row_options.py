@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._pandas_versions import is_str
+from ..._support._pandas_versions import is_str
 from .._calls._same_rows import columns_of, side_by_side
 from .._functions._whole_groups import Bound
 from .._operations._reductions import where

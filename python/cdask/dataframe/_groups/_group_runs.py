@@ -10,8 +10,8 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._lifetime import Lazy
-from ..._pandas_versions import holds_strings
+from ..._binding._lifetime import Lazy
+from ..._support._pandas_versions import holds_strings
 from .._calls._level_words import remember
 from .._calls._same_rows import side_by_side
 from .._expression._index_levels import levels_of

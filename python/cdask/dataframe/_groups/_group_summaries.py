@@ -6,8 +6,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried
-from ..._labels import text_of
+from ..._conversion import _carried
+from ..._conversion._labels import text_of
 from .._calls._same_rows import columns_of
 from .._operations._logical_methods import lacks_kernels
 from ._group_columns import aggregated_by_pandas

@@ -7,7 +7,10 @@ import numpy as np
 import pandas as pd
 from pandas.api import typing
 
-from ... import _abi, _absent, _errors, _labels, _lifetime
+from ... import _abi
+from ..._binding import _errors, _lifetime
+from ..._conversion import _labels
+from ..._support import _absent
 from .._aggregation import known
 from .._calls._arguments import label_list
 from .._calls._level_words import in_order_like

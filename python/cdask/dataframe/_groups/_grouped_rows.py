@@ -9,9 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ... import _abi, _labels
-from ..._ignored import TUNING
-from ..._pandas_versions import IS_PANDAS_2
+from ... import _abi
+from ..._binding._ignored import TUNING
+from ..._conversion import _labels
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._level_words import remember
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of as levels

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._pandas_versions import holds_strings
+from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import operand
 from .._calls._native import made_of, parameters_of, signature
 from .._calls._same_rows import side_by_side

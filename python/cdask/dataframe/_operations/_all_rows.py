@@ -12,8 +12,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._lifetime import Lazy
-from ..._pandas_versions import holds_strings
+from ..._binding._lifetime import Lazy
+from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import NO_ROWS
 from .._calls._gaps import has_gaps
 from .._calls._same_rows import beside, side_by_side

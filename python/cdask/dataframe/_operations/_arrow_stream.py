@@ -7,9 +7,11 @@ from typing import Any
 
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _compute, _context, _logical, _nested, _replay, _words
-from ..._uuids import with_uuids
-from ..._warnings import Told
+from ... import _abi, _compute, _context
+from ..._binding._warnings import Told
+from ..._computing import _replay
+from ..._conversion import _arrow, _carried, _logical, _nested, _words
+from ..._conversion._uuids import with_uuids
 from .._expression._index_levels import levels_of
 from .._types._nullable import arrow_of, types_with_labels
 

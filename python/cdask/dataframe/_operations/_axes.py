@@ -7,8 +7,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried, _labels
-from ..._ignored import warn_of_unused
+from ..._binding._ignored import warn_of_unused
+from ..._conversion import _carried, _labels
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._calls._from_memory import from_pandas

@@ -16,8 +16,8 @@ import pandas as pd
 from pandas.tseries import offsets
 from pandas.tseries.frequencies import to_offset
 
-from ... import _forked
-from ..._pandas_versions import resample_rule
+from ..._support import _forked
+from ..._support._pandas_versions import resample_rule
 from .._functions._rowwise import rowwise
 
 if TYPE_CHECKING:

@@ -15,8 +15,8 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
-from ..._replay import PLAIN
+from ..._computing._replay import PLAIN
+from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
 from .._calls._gaps import as_numbers, has_gaps, typed_like
 from .._calls._hive_keys import beside_values

@@ -5,8 +5,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _labels, _logical, _tasks
-from ..._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
+from ... import _abi, _tasks
+from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
 from .._calls._hive_keys import beside_values
 from .._expression._kinds import RowsBase, SeriesBase
 from .._functions._in_pass import called_where

@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ..._absent import missing
-from ..._ignored import warn_of_unused
+from ..._binding._ignored import warn_of_unused
+from ..._support._absent import missing
 from .._calls._hive_keys import beside_categories
 from .._calls._lookup_tables import looked_up
 from .._functions._methods import Method

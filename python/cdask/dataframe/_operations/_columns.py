@@ -6,8 +6,9 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _labels
-from ..._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
+from ... import _abi
+from ..._conversion import _labels
+from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
 from .._calls._arguments import refuse
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._collections import Collection

@@ -8,8 +8,9 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _labels
-from ..._collections import plan_on_threads
+from ... import _abi
+from ..._computing._collections import plan_on_threads
+from ..._conversion import _labels
 from .._calls._arguments import operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._same_rows import columns_of, have_other_rows, labelled

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from ..._collections import compute
-from ..._ignored import warn_of_unused
-from ..._pandas_versions import IS_PANDAS_2, STR, TIME_UNIT, holds_strings, is_str
+from ..._binding._ignored import warn_of_unused
+from ..._computing._collections import compute
+from ..._support._pandas_versions import IS_PANDAS_2, STR, TIME_UNIT, holds_strings, is_str
 from ...delayed import delayed
 from .._calls._arguments import operand
 from .._calls._gaps import with_new_gaps

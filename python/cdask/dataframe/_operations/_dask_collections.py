@@ -9,10 +9,12 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _dask_settings, _dask_shuffles, _pickling, _tasks
-from ..._dask_protocol import is_dask_collection
-from ..._requirements import require
-from ..._schema import Schema
+from ... import _tasks
+from ..._conversion._schema import Schema
+from ..._for_dask import _dask_settings, _dask_shuffles
+from ..._on_dask._dask_protocol import is_dask_collection
+from ..._serializing import _pickling
+from ..._support._requirements import require
 from .._functions._mapped import from_delayed
 from .._types._categories import dtype_of
 
@@ -41,9 +43,9 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     from dask.base import tokenize
     from dask.highlevelgraph import HighLevelGraph
 
-    from ..._dask_api import TaskRef
-    from ..._dask_joint_plan import mark_versions
-    from ..._to_dask import entered
+    from ..._for_dask._dask_api import TaskRef
+    from ..._on_dask._dask_joint_plan import mark_versions
+    from ..._on_dask._to_dask import entered
     keys, count = rows.__dask_keys__(), rows.npartitions
     # A large partition has a key for each piece.
     firsts = rows._dask_graph().first_pieces or ([0, len(keys)] if count == 1 else range(len(keys) + 1))

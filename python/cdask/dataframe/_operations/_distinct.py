@@ -8,7 +8,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried, _labels
+from ... import _abi
+from ..._conversion import _carried, _labels
 from .._calls._arguments import label_list, refuse
 from .._expression._collections import Collection
 from .._expression._kinds import new_series

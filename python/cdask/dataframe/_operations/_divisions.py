@@ -6,7 +6,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._warnings import advise
+from ..._binding._warnings import advise
 from .._functions._mapped import divided
 
 

@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._dask_protocol import DaskCollection
+from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._arguments import NO_ROWS, operand
 from .._functions._deferred_schema import resolved
 from .._functions._rowwise import rowwise

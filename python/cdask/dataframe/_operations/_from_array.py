@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _tasks
-from ..._dask_protocol import DaskCollection
+from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._from_memory import from_pandas
 from .._functions._mapped import from_lazy_calls, from_map, result_of
 from .._support._typed import type_with_na

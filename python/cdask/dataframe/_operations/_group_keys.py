@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _labels
+from ... import _abi
+from ..._conversion import _labels
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._collections import Collection
 from .._expression._index_levels import level_called, levels_of

@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._ignored import warn_of_unused
+from ..._binding._ignored import warn_of_unused
 from .._functions._whole_groups import Bound, by_column, on_whole_columns
 from ._reductions import is_of_rows, of_rows
 

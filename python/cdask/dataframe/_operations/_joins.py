@@ -10,10 +10,11 @@ import numpy as np
 import pandas as pd
 from pandas.errors import MergeError
 
-from ... import _abi, _carried, _labels
-from ..._ignored import warn_of_unused
-from ..._lifetime import Lazy
-from ..._pandas_versions import holds_strings, is_str
+from ... import _abi
+from ..._binding._ignored import warn_of_unused
+from ..._binding._lifetime import Lazy
+from ..._conversion import _carried, _labels
+from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns, beside_values
 from .._expression._collections import Collection

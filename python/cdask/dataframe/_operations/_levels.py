@@ -7,7 +7,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _labels
+from ... import _abi
+from ..._conversion import _labels
 from .._expression._index_levels import level_position, levels_of
 from .._functions._rowwise import rowwise
 

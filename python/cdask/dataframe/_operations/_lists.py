@@ -11,9 +11,10 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from ... import _abi, _carried, _nested
-from ..._absent import missing
-from ..._pandas_versions import STR, is_str, strings_from_arrow
+from ... import _abi
+from ..._conversion import _carried, _nested
+from ..._support._absent import missing
+from ..._support._pandas_versions import STR, is_str, strings_from_arrow
 from .._calls._arguments import operand
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import new_series

@@ -8,7 +8,9 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _lifetime, _logical
+from ... import _abi
+from ..._binding import _lifetime
+from ..._conversion import _arrow, _carried, _logical
 from .._calls._arguments import is_near, literal
 from .._functions._gather import gathered
 from .._functions._mapped import divided

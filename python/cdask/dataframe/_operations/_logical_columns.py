@@ -1,4 +1,4 @@
-"""Casts, accessors and function results of columns with logical types (../_logical.py)."""
+"""Casts, accessors and function results of columns with logical types (_conversion/_logical.py)."""
 from __future__ import annotations
 
 import functools
@@ -8,8 +8,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _logical
-from ..._pandas_versions import holds_strings
+from ... import _abi
+from ..._conversion import _arrow, _carried, _logical
+from ..._support._pandas_versions import holds_strings
 from .._expression._index_levels import levels_of
 from .._functions._meta import is_near
 from .._functions._rowwise import rowwise

@@ -8,7 +8,8 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _carried, _logical
+from ... import _abi
+from ..._conversion import _carried, _logical
 from .._functions._rowwise import rowwise
 from .._support._exact_results import by_column
 

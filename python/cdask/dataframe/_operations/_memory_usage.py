@@ -6,7 +6,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried
+from ... import _abi
+from ..._conversion import _carried
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame, new_series
 

@@ -7,7 +7,8 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _nested
+from ... import _abi
+from ..._conversion import _arrow, _carried, _nested
 from .._calls._arguments import label_list, operand
 from .._calls._native import made_of
 from .._calls._same_rows import side_by_side
@@ -22,7 +23,7 @@ def arrow_type_of(column: Any) -> pa.DataType:
 
 
 def with_suffix(column: Any, suffix: str) -> Any:
-    """The same nested values, which reach pandas as the suffix says (../_nested.py)."""
+    """The same nested values, which reach pandas as the suffix says (_conversion/_nested.py)."""
     name = _nested.name_of_kind(kinds_of(column)[0]).removesuffix(_nested.PYTHON).removesuffix(_nested.ARROW)
     return column._like(_abi.dk_astype(column._frame, _nested.kind_named(name + suffix)))
 

@@ -1,6 +1,6 @@
 """Columns of Python objects as keys, and columns of several types as objects.
 
-The library compares the strings of ../../_objects.py. They differ for equal objects such as 1 and 1.0, and do not have the order
+The library compares the strings of _objects.py. They differ for equal objects such as 1 and 1.0, and do not have the order
 of objects without a key. pandas compares just those, once each, and their strings are replaced.
 """
 from __future__ import annotations
@@ -15,9 +15,10 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _nested, _objects
-from ..._pandas_versions import STR, strings_from_arrow
-from ..._warnings import advise
+from ... import _abi
+from ..._binding._warnings import advise
+from ..._conversion import _arrow, _carried, _nested, _objects
+from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
 from .._calls._native import made_of
 from .._expression._kinds import new_series

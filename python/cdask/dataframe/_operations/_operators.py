@@ -8,10 +8,11 @@ from decimal import Decimal
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried
-from ..._dask_protocol import is_dask_collection
-from ..._lifetime import Handle
-from ..._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
+from ... import _abi
+from ..._conversion import _carried
+from ..._on_dask._dask_protocol import is_dask_collection
+from ..._binding._lifetime import Handle
+from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
 from .._calls._from_memory import from_pandas

@@ -4,9 +4,11 @@ import functools
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _logical, _replay, _tasks, _values
-from ..._collections import compute
-from ..._ignored import DEFAULT_TRUE, warn_of_unused
+from ... import _abi, _tasks
+from ..._computing import _replay
+from ..._conversion import _arrow, _carried, _logical, _values
+from ..._computing._collections import compute
+from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
 from ...delayed import collect, delayed
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings

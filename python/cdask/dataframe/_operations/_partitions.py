@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _compute
-from ..._ignored import warn_of_unused
-from ..._native_value import NativeValue
-from ..._warnings import Told, advise
+from ... import _abi, _compute
+from ..._binding._ignored import warn_of_unused
+from ..._binding._warnings import Told, advise
+from ..._conversion import _arrow
+from ..._conversion._native_value import NativeValue
 from .._calls._arguments import name_list
 from .._expression._collections import Collection
 from .._expression._kinds import new_collection

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._pandas_versions import ARE_STRINGS_OBJECTS, STR
+from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR
 from .._calls._arguments import operand
 from .._calls._native import made_of, parameters_of, signature
 from .._calls._same_rows import side_by_side

@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _labels
-from ..._pandas_versions import IS_PANDAS_2, holds_strings
+from ... import _abi
+from ..._conversion import _arrow, _carried, _labels
+from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from .._calls._arguments import label_list, name_list, operand
 from .._calls._from_memory import from_pandas
 from .._calls._level_words import categories_of_levels

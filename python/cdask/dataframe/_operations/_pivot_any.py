@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _labels
+from ..._conversion import _labels
 from ...delayed import delayed
 
 

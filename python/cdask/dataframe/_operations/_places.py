@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _labels
+from ..._conversion import _labels
 from .._calls._native import size_of
 from .._functions._numbered import is_mask, numbers_of, placed
 from .._functions._rowwise import rowwise

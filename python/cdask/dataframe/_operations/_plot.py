@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ..._absent import missing
+from ..._support._absent import missing
 
 if TYPE_CHECKING:
     from .._frames import Rows

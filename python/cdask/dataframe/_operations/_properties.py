@@ -7,8 +7,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _labels
-from ..._pandas_versions import IS_PANDAS_2
+from ... import _abi
+from ..._conversion import _labels
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._native import size_of
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of

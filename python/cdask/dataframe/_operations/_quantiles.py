@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _carried, _labels
+from ... import _abi
+from ..._conversion import _carried, _labels
 from .._calls._arguments import name_list
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import new_row, new_scalar

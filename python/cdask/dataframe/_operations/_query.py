@@ -8,7 +8,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._lifetime import Lazy
+from ..._binding._lifetime import Lazy
 from .._expression._collections import Collection
 from .._functions._methods import TEXTS
 

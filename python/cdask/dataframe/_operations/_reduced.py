@@ -5,7 +5,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _carried, _logical
+from ... import _abi
+from ..._conversion import _carried, _logical
 from .._calls._from_memory import from_pandas
 from .._calls._gaps import as_numbers
 from .._calls._same_rows import columns_of, side_by_side

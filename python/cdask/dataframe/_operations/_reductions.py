@@ -9,9 +9,11 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _advice, _carried, _logical
-from ..._ignored import DEFAULT_TRUE, warn_of_unused
-from ..._pandas_versions import is_str
+from ... import _abi
+from ..._conversion import _carried, _logical
+from ..._support import _advice
+from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
+from ..._support._pandas_versions import is_str
 from .._calls._arguments import operand, refuse
 from .._calls._gaps import as_floats, as_numbers
 from .._calls._native import made_of

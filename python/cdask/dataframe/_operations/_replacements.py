@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._pandas_versions import holds_strings, is_str
+from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import operand
 from .._calls._native import made_of, signature
 from .._functions._rowwise import or_of_real_rows

@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _lifetime
+from ..._binding import _lifetime
 from ._places import columns_of
 
 MASKS = ("bool", "boolean")

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried, _labels
-from ..._ignored import warn_of_unused
-from ..._pandas_versions import IS_PANDAS_2
+from ..._binding._ignored import warn_of_unused
+from ..._conversion import _carried, _labels
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._expression._collections import Collection
 from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method

@@ -6,8 +6,8 @@ from typing import Any
 import pandas as pd
 
 from ..._calls import Call, Slot
-from ..._endings import Ending
-from ..._pandas_versions import IS_PANDAS_2
+from ..._computing._endings import Ending
+from ..._support._pandas_versions import IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._native import joined_key
 from ._object_keys import as_key

@@ -4,7 +4,7 @@ from __future__ import annotations
 from typing import Any
 
 from ... import _abi
-from ..._ignored import warn_of_unused
+from ..._binding._ignored import warn_of_unused
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from ._group_keys import keys_of

@@ -9,9 +9,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _carried, _compute, _labels, _logical
-from ..._ignored import warn_of_unused, without_ignored
-from ..._native_value import NativeValue
+from ... import _abi, _compute
+from ..._binding._ignored import warn_of_unused, without_ignored
+from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion._native_value import NativeValue
 from .._calls._arguments import label_list, refuse
 from .._calls._level_words import categories_of_levels, remember
 from .._calls._native import made_of

@@ -5,10 +5,11 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
-from ... import _abi, _labels
-from ..._absent import missing
-from ..._arrow import STRING_CATEGORY
-from ..._pandas_versions import holds_strings
+from ... import _abi
+from ..._conversion import _labels
+from ..._conversion._arrow import STRING_CATEGORY
+from ..._support._absent import missing
+from ..._support._pandas_versions import holds_strings
 from .._expression._kinds import new_series
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise

@@ -9,8 +9,10 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi, _arrow, _collections, _logical
-from ..._pandas_versions import IS_PANDAS_2, holds_strings
+from ... import _abi
+from ..._computing import _collections
+from ..._conversion import _arrow, _logical
+from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from .._functions._meta import is_near
 from .._types._arrow_backed import arrow_times
 from ._accessor_calls import fits_locale, native_call

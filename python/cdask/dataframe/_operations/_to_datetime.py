@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
-from ... import _abi, _logical
-from ..._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings, is_str
+from ... import _abi
+from ..._conversion import _logical
+from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings, is_str
 from .._expression._kinds import FrameBase, SeriesBase, new_scalar
 from .._functions._meta import as_described
 from .._functions._rowwise import rowwise

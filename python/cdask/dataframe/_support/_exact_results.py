@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._pandas_versions import STR, is_str
+from ..._support._pandas_versions import STR, is_str
 from ._typed import HAS_FLOATS
 
 EXACT_IN_FLOAT = 2**53

@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._shown import structure_of, well_formed
+from ..._support._shown import structure_of, well_formed
 from ...delayed import Delayed
 
 

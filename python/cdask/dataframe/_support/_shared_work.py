@@ -4,7 +4,8 @@ from __future__ import annotations
 import ctypes
 from typing import Any
 
-from ... import _abi, _errors, _tasks
+from ... import _abi, _tasks
+from ..._binding import _errors
 
 
 def needed_for(graph: Any, task: int) -> set[int]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ... import _abi
-from ..._lifetime import Lazy
+from ..._binding._lifetime import Lazy
 from .._calls._arguments import operand
 from .._expression._kinds import new_series
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import numpy as np
 
-from ..._lifetime import Lazy
+from ..._binding._lifetime import Lazy
 from .._support._exact_results import EXACT_IN_FLOAT
 from ._calls import apply
 from ._conditions import native

@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from ..._lifetime import Lazy
+from ..._binding._lifetime import Lazy
 from ._conditions import native
 from ._numbers import NAN
 from ._strings import ALPHABETS, doubt_characters

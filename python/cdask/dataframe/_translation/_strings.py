@@ -7,7 +7,7 @@ import operator
 import re
 from typing import Any
 
-from ..._lifetime import Lazy
+from ..._binding._lifetime import Lazy
 from ._bytecode import concatenated, is_in
 from ._calls import apply
 from ._conditions import native

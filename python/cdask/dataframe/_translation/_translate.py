@@ -8,8 +8,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _arrow, _logical, _replay, config
-from ..._lifetime import Lazy
+from ... import _abi, config
+from ..._binding._lifetime import Lazy
+from ..._computing import _replay
+from ..._conversion import _arrow, _logical
 from . import _aggregates, _formatting, _objects  # noqa: F401 - they register their rules
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
 from ._conditions import ALWAYS, native

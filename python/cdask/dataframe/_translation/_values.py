@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from ..._lifetime import Lazy
+from ..._binding._lifetime import Lazy
 from ._conditions import ALWAYS, Condition, Conditions, both, native
 
 BOOLS, INTEGERS, FLOATS = (bool, np.bool_), (int, np.int64), (float, np.float64)

@@ -13,9 +13,10 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _labels, _logical
-from ..._arrow import ARROW_BACKED, NULLABLE_MARK, STRING_CATEGORY
-from ..._pandas_versions import is_str
+from ... import _abi
+from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion._arrow import ARROW_BACKED, NULLABLE_MARK, STRING_CATEGORY
+from ..._support._pandas_versions import is_str
 from .._expression._index_levels import split_levels, with_levels_described
 from .._support._typed import type_with_na
 

@@ -8,8 +8,9 @@ from typing import Any
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _labels, _logical
-from ..._uuids import UUID
+from ... import _abi
+from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion._uuids import UUID
 from .._expression._index_levels import kinds_of_levels, levels_of, with_labels
 from ._arrow_backed import backed_dtype, has_backed_form, is_arrow_time, with_level_kinds
 

@@ -6,8 +6,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _arrow
-from ..._pandas_versions import STR, is_str
+from ..._conversion import _arrow
+from ..._support._pandas_versions import STR, is_str
 from ._arrow_backed import kinds_of
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category

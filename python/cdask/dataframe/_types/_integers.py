@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._collections import compute
+from ..._computing._collections import compute
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of, with_labels
 from .._support._exact_results import EXACT_IN_FLOAT

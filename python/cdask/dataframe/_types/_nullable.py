@@ -10,8 +10,9 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ... import _abi, _arrow, _carried, _labels, _logical, _nested, _tasks
-from ..._date32 import as_date32, as_dates, is_date_type
+from ... import _abi, _tasks
+from ..._conversion import _arrow, _carried, _labels, _logical, _nested
+from ..._conversion._date32 import as_date32, as_dates, is_date_type
 from .._expression._index_levels import kinds_of_levels, levels_of
 from ._arrow_backed import (
     arrow_times,

@@ -11,8 +11,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried
-from ..._absent import missing
+from ..._conversion import _carried
+from ..._support._absent import missing
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import SeriesBase
 from .._functions._numbered import placed

@@ -8,9 +8,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _carried
-from ..._pandas_versions import resample_rule
-from ..._warnings import advise
+from ..._binding._warnings import advise
+from ..._conversion import _carried
+from ..._support._pandas_versions import resample_rule
 from .._functions._gather import gathered
 from .._functions._meta import as_described, first_rows
 from .._groups._grouped_rows import Called, without_dasks

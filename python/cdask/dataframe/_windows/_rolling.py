@@ -10,7 +10,7 @@ import pandas as pd
 from pandas.api import typing
 
 from ... import _abi
-from ..._absent import missing
+from ..._support._absent import missing
 from .._calls._gaps import is_placeholder
 from .._calls._same_rows import beside, columns_of, side_by_side
 from .._functions._mapped import Overlapped, with_neighbours

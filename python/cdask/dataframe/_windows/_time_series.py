@@ -9,8 +9,9 @@ from typing import Any
 import pandas as pd
 from pandas.tseries import offsets
 
-from ... import _abi, _carried, _logical
-from ..._ignored import warn_of_unused
+from ... import _abi
+from ..._binding._ignored import warn_of_unused
+from ..._conversion import _carried, _logical
 from .._calls._arguments import refuse
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import beside

@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .... import _redact
+from ...._support import _redact
 from .._file_systems import place_of
 from .._storage import Storage, is_url
 from .._storage_options import S3, flattened

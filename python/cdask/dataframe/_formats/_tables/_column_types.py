@@ -10,10 +10,11 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .... import _abi, _arrow, _carried, _labels, _logical, _nested
-from ...._pandas_versions import is_str
-from ...._uuids import UUID
-from ...._warnings import advise
+from .... import _abi
+from ...._binding._warnings import advise
+from ...._conversion import _arrow, _carried, _labels, _logical, _nested
+from ...._conversion._uuids import UUID
+from ...._support._pandas_versions import is_str
 from ..._calls._gaps import is_placeholder
 from ..._calls._native import made_of
 from ..._functions._rowwise import rowwise

@@ -18,8 +18,9 @@ from urllib.parse import unquote
 import pandas as pd
 import pyarrow as pa
 
-from .... import _abi, _errors
-from ...._uuids import UUID
+from .... import _abi
+from ...._binding import _errors
+from ...._conversion._uuids import UUID
 from ..._calls._arguments import name_list
 from ..._expression._kinds import new_frame
 from .._storage import Storage, using

@@ -13,7 +13,8 @@ import os
 import re
 from typing import Any
 
-from .... import _abi, _errors
+from .... import _abi
+from ...._binding import _errors
 from .._storage import Storage, open_file, using
 from ._access import placed
 from ._delta_log import Address

@@ -11,7 +11,7 @@ from urllib.parse import unquote
 
 import pyarrow as pa
 
-from .... import _redact
+from ...._support import _redact
 from .._storage import is_url
 from ._access import DELTA_NAMES, foreign_options, imported, is_s3, local_path, note_secrets, own_options
 from ._snapshots import identity

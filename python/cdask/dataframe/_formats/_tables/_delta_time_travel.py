@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from ...._after_import import after_import
+from ...._support._after_import import after_import
 
 CHOSEN = "_cdask_chosen_version"
 

@@ -10,7 +10,7 @@ from urllib.parse import unquote
 import numpy as np
 import pyarrow as pa
 
-from ...._collector import collector_paused
+from ...._support._collector import collector_paused
 from ._access import imported, local_path, placed
 from ._iceberg_filters import RowFilter
 from ._iceberg_history import newest_metadata, reloaded, snapshot_at

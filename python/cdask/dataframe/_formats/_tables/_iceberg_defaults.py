@@ -5,7 +5,7 @@ from typing import Any
 
 import pyarrow as pa
 
-from ...._uuids import UUID
+from ...._conversion._uuids import UUID
 from ._column_types import arrow_type
 from ._iceberg_log import Types, refuse
 from ._iceberg_values import array_of

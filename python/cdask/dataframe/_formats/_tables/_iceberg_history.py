@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ...._warnings import advise
+from ...._binding._warnings import advise
 from ._access import imported
 from ._iceberg_log import table_key, table_name
 from ._snapshots import milliseconds_of, utc_time

@@ -8,8 +8,8 @@ from typing import Any
 
 import pyarrow as pa
 
-from .... import _redact
-from ...._uuids import UUID
+from ...._conversion._uuids import UUID
+from ...._support import _redact
 from ._access import ICEBERG_NAMES, foreign_options, imported, is_s3, note_secrets, own_options
 from ._snapshots import identity
 

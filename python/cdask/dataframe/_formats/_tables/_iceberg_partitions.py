@@ -13,8 +13,8 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from ...._pandas_versions import STR
-from ...._uuids import UUID
+from ...._conversion._uuids import UUID
+from ...._support._pandas_versions import STR
 from ..._functions._rowwise import rowwise
 
 # ---- buckets ----

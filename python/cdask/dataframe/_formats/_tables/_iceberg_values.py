@@ -8,7 +8,7 @@ from typing import Any
 
 import pyarrow as pa
 
-from ...._uuids import UUID
+from ...._conversion._uuids import UUID
 
 
 def array_of(values: Sequence[Any], of: pa.DataType) -> pa.Array:

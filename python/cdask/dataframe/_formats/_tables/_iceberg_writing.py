@@ -7,7 +7,7 @@ from typing import Any
 
 import pyarrow as pa
 
-from ...._uuids import UUID
+from ...._conversion._uuids import UUID
 from ._access import imported, placed
 from ._column_types import fitted_columns, refuse_type, schema_of
 from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error

@@ -4,7 +4,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ...._table_versions import versions_of
+from ...._binding._table_versions import versions_of
 
 # The ids of the overwrites that this process has made from a read. None: it has read that version more than once. Equal reads
 # are one expression, so an overwrite from one cannot be told from that of a rival.

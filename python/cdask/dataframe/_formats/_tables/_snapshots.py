@@ -11,7 +11,8 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .... import _abi, _arrow, _context
+from .... import _abi, _context
+from ...._conversion import _arrow
 from ..._calls._arguments import refuse
 from ..._expression._kinds import new_frame
 from .._csv import nbytes

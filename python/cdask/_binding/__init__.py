@@ -1,0 +1,1 @@
+"""The library's errors, warnings, signals, handles and callbacks in Python."""

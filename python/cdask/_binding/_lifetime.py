@@ -1,0 +1,101 @@
+"""Python objects that stand for expressions of the library, and keep them alive."""
+import ctypes
+from typing import Any
+
+from . import _errors
+from .. import _abi, _context
+from .._support import _upcalls
+
+
+class Handle:
+    """A C frame, which is forgotten when this object is deleted.
+
+    Errors: raises the error that the frame carries, if it could not be built.
+    """
+
+    frame = None  # if it could not be built
+    _as_parameter_ = _abi.dk_frame()
+    names = None  # of the columns, once somebody has asked for them
+    kinds = None  # their types in the library, likewise
+    dask_graph = None  # once Dask has asked for it
+    joint_keys = None  # in its last plan with other collections, and the first piece of each partition
+    is_persisted = False  # itself, and not only what it is made of
+    has_effects = False  # of a Delayed: it needs a write, or a delayed call of the user's, which may do anything
+    alone = None  # makes, of the lazy object and options, the expression for a computation of nothing else
+    ending: Any = None  # the call that compute() makes itself, in place of a task (_endings.py)
+    origin: Any = None  # the recorded call that has built it, if it depends on a guessed type (_replay.py)
+
+    def __init__(self, frame):
+        try:
+            error = _abi.dk_frame_error(frame)
+        except ctypes.ArgumentError:  # somebody calls the class as that of pandas
+            raise TypeError(f"cannot create a lazy object from a {type(frame).__name__} by calling its class: use from_pandas(), "
+                            "from_dict(), read_csv() or a similar function") from None
+        if error:
+            try:
+                raise _errors.exception(error[0])  # in a variable it would make a cycle that keeps the callers' frames alive
+            finally:
+                _abi.dk_forget(frame)
+        self.frame = self._as_parameter_ = frame
+
+    __del__ = _context.finalizer(_abi.dk_forget)
+
+
+def as_persisted(lazy):
+    """Marks a lazy object whose partitions are results as they are."""
+    lazy._handle.is_persisted = True
+    return lazy
+
+
+class Lazy:
+    """A lazy object. `_frame` is its C frame."""
+
+    __slots__ = ("_handle", "__weakref__")
+    _is_reduced = False  # its result is one value, or one for each column
+    _whole = None  # what it is a part of: see _compute.joined()
+
+    def __init__(self, frame):
+        self._handle = Handle(frame)
+
+    @property
+    def _frame(self):
+        _context.current()
+        return self._handle.frame
+
+    def _kinds(self):
+        """The library's types of the columns. They are asked for again and again, and an expression never changes."""
+        frame, handle = self._frame, self._handle
+        if handle.kinds is None:
+            handle.kinds = [_abi.dk_frame_column_dtype(frame, i) for i in range(_abi.dk_frame_ncolumns(frame))]
+        return [*handle.kinds]
+
+    @property
+    def _received(self):
+        """A function that converts the result, a table, to what a task receives; None: it receives the result."""
+
+    def _as_lazy(self):
+        """What stands for this object among the arguments of a call."""
+        return self
+
+    def __copy__(self):
+        """Another object with the same expression, which never changes."""
+        made = object.__new__(type(self))
+        for kind in type(self).__mro__:
+            for name in getattr(kind, "__slots__", ()):
+                if name != "__weakref__" and hasattr(self, name):
+                    object.__setattr__(made, name, getattr(self, name))
+        return made
+
+    def __deepcopy__(self, memo):
+        return self.__copy__()
+
+    def __reduce__(self):
+        return _upcalls.reduce_lazy(self)
+
+    def _finish(self, value):
+        """Converts the Python object of the library's result to what compute() returns."""
+        return value
+
+    def _finish_part(self, thing):
+        """The same for the result of the last task."""
+        return self._finish(thing)

@@ -1,0 +1,91 @@
+"""Calls of the library that wait for a cluster: with a limit, and so that signals are handled meanwhile."""
+import ctypes
+import datetime
+import re
+from concurrent.futures import CancelledError
+
+from . import _exceptions, _signals
+from .. import _abi
+from ._errors import check
+
+ANSWER = 0.25  # seconds that a living scheduler may take for an answer, however short the time is
+
+UNITS = {"us": 1e-6, "ms": 1e-3, "s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600,
+         "hr": 3600, "hour": 3600, "d": 86400, "day": 86400, "w": 604800, "week": 604800}
+
+
+def answered_within(timeout):
+    """How long to wait for an answer that a living scheduler gives at once; None: for ever."""
+    return None if timeout is None else max(timeout, ANSWER)
+
+
+def waited(function, timeout=None):
+    """Calls function(options, error), where `options` is a dk_wait_options *, and raises what it reports.
+
+    Errors: TimeoutError after `timeout` seconds, KeyboardInterrupt after Ctrl-C, CancelledError for tasks that are,
+    those of the function.
+    """
+    waited_with(function, _abi.dk_wait_options(timeout_s=max(timeout or 0, 0), has_timeout=timeout is not None))
+
+
+def waited_with(function, options):
+    """The same with options of another kind, which have a flag `cancel` as well."""
+    cancel, error = ctypes.c_int(0), _abi.dk_error()
+
+    def called():
+        return function(ctypes.byref(options), ctypes.byref(error))
+
+    if _signals.is_main_thread():
+        options.cancel = ctypes.pointer(cancel)
+        status = (_signals.aside if _signals.has_handlers() else _signals.watched)(called, cancel)
+    else:
+        status = called()
+    if status == _abi.DK_ECANCELED and not cancel.value:
+        raise CancelledError(error.message.decode(errors="replace"))
+    check_own(status, error)
+
+
+def awaited(function, *arguments):
+    """As call(), of a function that waits and cannot be cancelled: after a signal whose handler raises, it goes on in the
+    background."""
+    error = _abi.dk_error()
+
+    def called():
+        return function(*arguments, ctypes.byref(error))
+
+    check(_signals.aside(called, ctypes.c_int(0), lambda: False) if _signals.is_main_thread() else called(), error)
+
+
+def sent(function, *arguments):
+    """As call(), where Python's objects are packed or unpacked: what that raises is raised."""
+    error = _abi.dk_error()
+    check_own(function(*arguments, ctypes.byref(error)), error)
+
+
+def check_own(status, error):
+    """As check(), but that an exception of this process that the error is about is raised itself."""
+    if not status:
+        return
+    own = _exceptions.take(error.message.decode(errors="replace"))
+    if own is not None:
+        raise own
+    check(status, error)
+
+
+def seconds(time_, default=None):
+    """A time as Dask writes it, in seconds: a number, "5 minutes", a timedelta; None stands for `default`.
+
+    Errors: ValueError.
+    """
+    if time_ is None:
+        return default
+    if isinstance(time_, datetime.timedelta):
+        return time_.total_seconds()
+    if not isinstance(time_, str):
+        return float(time_)
+    found = re.fullmatch(r"\s*([\d.eE+-]*)\s*([a-zA-Z]*)\s*", time_)
+    unit = found and (found[2].lower() or "s")
+    factor = UNITS.get(unit) or UNITS.get((unit or "").removesuffix("s"))
+    if not found or not factor:
+        raise ValueError(f"not a duration: {time_!r}")
+    return float(found[1] or 1) * factor

@@ -1,0 +1,1 @@
+"""What computing lazy objects needs beside the scheduler."""

@@ -1,0 +1,1 @@
+"""Labels, dtypes and values, between pandas or Python and the library."""

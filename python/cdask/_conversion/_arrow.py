@@ -1,0 +1,266 @@
+"""Converts between the library's tables and pandas objects, through the Arrow C data interface.
+
+A table becomes the DataFrame or Series it stands for, with its index. Users may change the values, so shared ones are copied.
+Object columns of pandas must hold strings.
+"""
+import functools
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+
+from . import _carried, _labels, _logical, _nested, _words, _zones
+from .. import _abi
+from ._batches import batch_of, import_batch, plain_values, taken_batch
+from .._support._pandas_versions import STR, frame_of_arrays
+from ._uuids import UUID
+
+UNNAMED_LEVEL = "__index_level_{}__"  # Arrow's name for an unnamed level of the index
+UNNAMED = UNNAMED_LEVEL.format(0)
+
+
+def table(data):
+    """Makes a table of a DataFrame or Series. The caller owns a reference to it.
+
+    Errors: TypeError, which names the column whose type the library does not have.
+    """
+    is_series = isinstance(data, pd.Series)
+    # To make a dataframe of a series would take twice as long as all the rest.
+    columns = [(label_of_series(data), data)] if is_series else list(data.items())
+    batch, index = record_batch(columns, data.index)
+    if is_series:
+        batch = batch.replace_schema_metadata({**(batch.schema.metadata or {}), "cdask.series": "1"})
+    return import_batch(batch, index)
+
+
+def label_of_series(series: pd.Series) -> Any:
+    """Its name as the label of a column, where times of numpy are those of pandas."""
+    name = "" if series.name is None else series.name
+    return pd.Index([name])[0] if isinstance(name, (np.datetime64, np.timedelta64)) else name
+
+
+def record_batch(columns, index):
+    """Converts pairs of a label and a Series, and their index, to a pyarrow.RecordBatch. Returns it with the name of the column
+    that holds the index, or None."""
+    arrays = [array(column, f"column {name!r}") for name, column in columns]
+    names = [_labels.text_of(label) for label in _labels.apart(label for label, _ in columns)]
+    if isinstance(index, pd.MultiIndex) and index.nlevels == 1:
+        index = index.get_level_values(0)
+    if isinstance(index, pd.MultiIndex):
+        levels = _labels.level_values(index)
+        names += [UNNAMED_LEVEL.format(i) if level.name is None else index_text(level.name) for i, level in enumerate(levels)]
+        arrays += [array(level.to_series(), f"level {i} of the index") for i, level in enumerate(levels)]
+        return pa.RecordBatch.from_arrays(arrays, names=names, metadata={"cdask.levels": str(len(levels))}), None
+    if is_numbered(index) and not arrays:  # a batch takes its length from its columns
+        return pa.RecordBatch.from_arrays([pa.nulls(len(index))], names=[UNNAMED]).select([]), None
+    if is_numbered(index):
+        return pa.RecordBatch.from_arrays(arrays, names=names), None
+    names.append(UNNAMED if index.name is None else index_text(index.name))
+    arrays.append(array(index.to_series(), "the index"))
+    return pa.RecordBatch.from_arrays(arrays, names=names), names[-1]
+
+
+def index_text(name):
+    return _labels.text_of(name) if isinstance(name, (str, int, np.integer)) else str(name)
+
+
+def check_times(series, what):
+    """Refuses numbers among times, of which Arrow would make times near 1970.   Errors: TypeError."""
+    if pd.api.types.infer_dtype(series) not in ("datetime", "datetime64", "date", "timedelta", "timedelta64", "time", "empty"):
+        raise TypeError(f"{what} would mix timestamps with other values, and a column has one type: replace timestamps with "
+                        "timestamps, such as pd.Timestamp(0), select the intended columns (df[['x']].fillna(0)), or first "
+                        "convert them to strings with astype(str)")
+    if len({value.tzinfo is None for value in series.dropna() if hasattr(value, "tzinfo")}) > 1:
+        raise TypeError(f"{what} would have tz-naive and tz-aware timestamps, and a column has one type: give all of them a zone, or "
+                        "none, such as fillna(pd.Timestamp('2015-03-28', tz='UTC')) for tz-aware timestamps")
+
+
+def array(series, what):
+    if isinstance(series.dtype, np.dtype) and series.dtype.char in "?bBhHiIlLqQfd" and series.dtype.isnative:
+        return pa.Array.from_pandas(series.to_numpy())  # pyarrow probes a Series for attributes, which pandas seeks in the index
+    words = _words.words_of(series.cat.categories) if isinstance(series.dtype, pd.CategoricalDtype) else None
+    series = series if words is None else series.cat.rename_categories(words)
+    if series.dtype == object and pd.api.types.infer_dtype(series) == "datetime" and any(
+            getattr(value, "nanosecond", 0) > 0 for value in series):  # which Arrow would drop from objects
+        series = series.infer_objects()
+    try:
+        made = pa.Array.from_pandas(series.array if isinstance(series.dtype, (pd.StringDtype, pd.ArrowDtype)) else series)
+    except (pa.ArrowInvalid, pa.ArrowTypeError, pa.ArrowNotImplementedError) as problem:
+        kinds = sorted({type(value).__name__ for value in series.dropna()})
+        if len(kinds) > 1:
+            raise TypeError(f"{what} has values of several types, {', '.join(kinds)}, and a column has one type: convert all of "
+                            "them to strings with astype(str), or keep only the values of one type") from None
+        raise TypeError(f"{what} of type {series.dtype}: {problem}") from None
+    made = joined(made) if isinstance(made, pa.ChunkedArray) else made
+    if series.dtype == object and pa.types.is_temporal(made.type):
+        check_times(series, what)
+    made = _zones.with_name(made, series)
+    is_object = series.dtype == object and (pa.types.is_decimal(made.type) or pa.types.is_time(made.type))
+    is_object |= pa.types.is_nested(made.type) and not isinstance(series.dtype, pd.ArrowDtype)
+    if is_object or pa.types.is_binary(made.type):
+        raise TypeError(f"{what} has values of type {type(next(iter(series.dropna()))).__name__}, but another type was expected: "
+                        "pass an example that contains such values, such as meta=pd.Series([[1, 2]])")
+    if pa.types.is_null(made.type):  # an object column with missing values only
+        made = made.cast(pa.large_string() if series.dtype == object else pa.float64())
+    return made
+
+
+LONGEST_TEXT = 2**31 - 1  # bytes of an Arrow array of type string
+
+
+def joined(column):
+    """Makes one array of a pyarrow.ChunkedArray."""
+    if pa.types.is_string(column.type) and column.nbytes > LONGEST_TEXT:
+        column = column.cast(pa.large_string())  # otherwise Arrow would leave it in several arrays
+    return column.combine_chunks()
+
+
+def is_numbered(index):
+    """Whether the index only numbers the rows from 0."""
+    return (isinstance(index, pd.RangeIndex) and index.start == 0 and index.step == 1
+            and index.name is None)
+
+
+def without_row_numbers(table, ncolumns):
+    """A pyarrow.Table without the index behind its columns, if that has no name and counts the rows from 0, perhaps anew in
+    each partition. Other libraries would take it for data, and results of one partition do not have it."""
+    if table.column_names[ncolumns:] != [UNNAMED] or table.column(ncolumns).type != pa.int64():
+        return table
+    labels = table.column(ncolumns).to_numpy()
+    return table.remove_column(ncolumns) if np.all((labels == 0) | (np.diff(labels, prepend=-1) == 1)) else table
+
+
+def values(column):
+    """Converts an Arrow array to pandas' values: a writable numpy array, or an extension array."""
+    return categorical(column) if pa.types.is_dictionary(column.type) else plain_values(column)
+
+
+def values_of_table(column, name=None):
+    """The same for a column of our tables, where missing floats are NaN beneath their marks."""
+    if pa.types.is_floating(column.type) and column.null_count:
+        known = np.frombuffer(column.buffers()[1], column.type.to_pandas_dtype())
+        return known[column.offset:column.offset + len(column)].copy()
+    return _logical.python_dates(column, name).array if pa.types.is_date(column.type) else values(column)
+
+
+def categorical(column):
+    """Converts an Arrow array of categories. to_pandas() would lose zones, and that there are no texts."""
+    categories = pd.Index([], dtype=STR)
+    if len(column.dictionary):
+        categories = _words.categories_of(pd.Index(values(column.dictionary)))
+    codes = column.indices.fill_null(-1).to_numpy(zero_copy_only=False)
+    return pd.Categorical.from_codes(codes, categories, ordered=column.type.ordered)
+
+
+def pandas(handle):
+    """Converts a table to the DataFrame or Series it stands for."""
+    return pandas_of_batch(batch_of(handle), {})
+
+
+def taken_pandas(handle: Any) -> Any:
+    """The same, and drops the caller's reference. If that was the last one, pandas gets the table's buffers."""
+    return pandas_of_batch(*taken_batch(handle))
+
+
+def pandas_of_batch(batch: pa.RecordBatch, adopted: dict[int, np.ndarray]) -> Any:
+    metadata = batch.schema.metadata or {}
+    names = list(batch.schema.names)
+    columns = [adopted[i] if i in adopted else values_of_table(column, names[i]) for i, column in enumerate(batch.columns)]
+    if b"cdask.index" in metadata:
+        name = names.pop()
+        index = pd.Index(columns.pop(), name=None if name == UNNAMED else _labels.label_of(name), copy=False)
+    elif b"cdask.levels" in metadata:
+        start = len(names) - int(metadata[b"cdask.levels"])
+        levels = [np.array(batch.column(i).to_pylist(), object) if batch.column(i).type == UUID else columns[i]
+                  for i in range(start, len(names))]  # Arrow cannot factorize its UUIDs
+        index = pd.MultiIndex.from_arrays(levels, names=[
+            None if name == UNNAMED_LEVEL.format(i) else _labels.label_of(name) for i, name in enumerate(names[start:])])
+        del names[start:], columns[start:]
+    else:
+        index = pd.RangeIndex(batch.num_rows)
+    if metadata.get(b"cdask.series") == b"1":
+        return pd.Series(columns[0], index=index, copy=False,
+                         name=_labels.plain(_labels.label_of(names[0])) if names[0] else None)
+    return frame_of_arrays(columns, index, _labels.columns_of([_labels.label_of(name) for name in names]))
+
+
+DATE = _abi.DK_TIMESTAMP | 0x4000
+DATES = np.dtype(object, metadata={"cdask": "date"})  # columns of datetime.date, which to pandas are objects
+DTYPES = {_abi.DK_TEXT: STR, _abi.DK_CATEGORY: pd.CategoricalDtype(), DATE: DATES}
+
+
+NULLABLE_MARK, ARROW_BACKED = 0x8000, 0x2000
+STRING_CATEGORY = _abi.DK_CATEGORY | NULLABLE_MARK
+
+
+def unmarked(kind):
+    """A dk_type without the marks that its dtype does not show (dataframe/_types/_arrow_backed.py)."""
+    return _abi.DK_CATEGORY if kind == STRING_CATEGORY else kind & ~ARROW_BACKED
+
+
+def dtype(kind):
+    """The pandas dtype for a dk_type."""
+    return _nested.dtype_of(kind) if _nested.is_kind(kind) else flat_dtype(kind)
+
+
+@functools.cache
+def flat_dtype(kind):
+    kind = unmarked(kind)
+    found = DTYPES.get(kind) or _carried.dtype_of(kind)
+    return pd.api.types.pandas_dtype(_abi.dk_type_name(kind).decode()) if found is None else found
+
+
+def is_dates(dtype):
+    return isinstance(dtype, np.dtype) and dtype.metadata == DATES.metadata
+
+
+def plain_kind_of(dtype):
+    """The same, of nullable types the plain one, which is that of tables and files."""
+    kind = kind_of(dtype)
+    return kind & 0xff if kind & 0xff00 == NULLABLE_MARK else kind
+
+
+# Arrow-backed types have the three-valued logic of these nullable types, which stand for them.
+NULLABLE_OF_ARROW = {
+    **{pa.from_numpy_dtype(name.lower()): name
+       for name in "Int8 Int16 Int32 Int64 UInt8 UInt16 UInt32 UInt64 Float32 Float64".split()},
+    pa.bool_(): "boolean", pa.string(): "string", pa.large_string(): "string"}
+
+# Types of numpy that the library has not, and those that hold all their values.
+INSTEAD = {"float16": "float32"}
+
+
+def kind_of(dtype):
+    """The dk_type for anything that pandas accepts as a dtype.   Errors: TypeError."""
+    if is_dates(dtype):
+        return DATE
+    carried = _carried.kind_of(dtype)
+    if carried is not None:
+        return carried
+    if dtype in (str, "str", "object", object):
+        return _abi.DK_TEXT
+    dtype = pd.api.types.pandas_dtype(dtype)
+    if isinstance(dtype, pd.CategoricalDtype):
+        return _abi.DK_CATEGORY
+    if isinstance(dtype, pd.StringDtype):
+        return _abi.DK_TEXT if dtype.na_value is not pd.NA else _abi.dk_type_named(b"string")
+    if isinstance(dtype, pd.core.dtypes.dtypes.BaseMaskedDtype):  # Int64, Float64, boolean
+        return _abi.dk_type_named(str(dtype).encode())
+    if isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in NULLABLE_OF_ARROW:
+        return kind_of(NULLABLE_OF_ARROW[dtype.pyarrow_dtype])
+    if isinstance(dtype, pd.DatetimeTZDtype):
+        dtype = pd.DatetimeTZDtype(dtype.unit, _zones.named(dtype.tz))
+    dtype = getattr(dtype, "numpy_dtype", dtype)  # of timestamp[us][pyarrow]
+    if dtype.kind in "OU":
+        return _abi.DK_TEXT
+    kind = _abi.dk_type_named(str(dtype).encode())
+    if kind != _abi.DK_TYPE_COUNT:
+        return kind
+    if isinstance(dtype, pd.DatetimeTZDtype):
+        raise TypeError(f"the time zone {dtype.tz} is not supported: convert the timestamps to one with a name first, such as "
+                        "tz_convert('Europe/Berlin')")
+    if str(dtype) in INSTEAD:
+        raise TypeError(f"the type {dtype} is not supported: use {INSTEAD[str(dtype)]}, which holds all its values")
+    raise TypeError(f"the type {dtype} is not supported: expected one of "
+                    + ", ".join(_abi.dk_type_name(kind).decode() for kind in range(_abi.DK_TYPE_COUNT)))

@@ -1,0 +1,173 @@
+"""Values that the library does not know, and the ones that stand for them in its tables.
+
+Objects of Python, such as lists, dicts and what is of several types, are strings there (_objects.py), and periods and times of
+day integers. src/column/nullable.h says what the library does with such columns. The functions here also take the types of
+_logical.py and _nested.py, with which the library computes.
+"""
+from __future__ import annotations
+
+import datetime
+import itertools
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+
+from .. import _abi
+from .._support._pandas_versions import STR
+from . import _logical, _nested, _objects
+
+CARRIED = 0x4000
+KIND, DETAILS = 0xFFFF, 16  # of the number of a type: what it is, and where it tells more
+OBJECT, PERIOD = _abi.DK_TEXT | CARRIED, _abi.DK_INT64 | CARRIED
+OBJECTS = np.dtype(object, metadata={"cdask": "object"})
+TIME = PERIOD | 0x4000 << DETAILS  # microseconds since midnight
+TIMES = np.dtype(object, metadata={"cdask": "time"})  # of day, without a zone
+
+ENDS = "DEC JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV".split()
+FREQUENCIES = [None, "M", "D", "h", "min", "s", "ms", "us", "ns", "B", *(f"Y-{end}" for end in ENDS),
+               *(f"Q-{end}" for end in ENDS), *(f"W-{end}" for end in "SUN MON TUE WED THU FRI SAT".split())]
+
+
+# ---- types ----
+
+
+def kind_of(dtype: Any) -> int | None:
+    """The number of such a type; None: it is another one."""
+    if isinstance(dtype, pd.PeriodDtype) and str(dtype)[len("period["):-1] in FREQUENCIES:
+        return PERIOD | FREQUENCIES.index(str(dtype)[len("period["):-1]) << DETAILS
+    if nested := _nested.name_of(dtype):
+        return _nested.kind_named(nested)
+    metadata: Any = dtype.metadata if isinstance(dtype, np.dtype) else None
+    mark = metadata and metadata.get("cdask")
+    return OBJECT if mark == "object" else TIME if mark == "time" else _logical.kind_of(dtype)
+
+
+def dtype_of(kind: int) -> Any:
+    """The opposite of kind_of(); None: it is another type."""
+    if kind == TIME:
+        return TIMES
+    details = kind >> DETAILS
+    if kind & KIND == PERIOD and 0 < details < len(FREQUENCIES):
+        return pd.PeriodDtype(FREQUENCIES[details])
+    return OBJECTS if kind == OBJECT else _logical.dtype_of(kind)
+
+
+def is_carried(dtype: Any) -> bool:
+    return kind_of(dtype) is not None
+
+
+def is_objects(dtype: Any) -> bool:
+    """Whether these are any objects, lists or structs, and no decimals or periods."""
+    return _nested.name_of(dtype) is not None or kind_of(dtype) == OBJECT
+
+
+def is_any(dtype: Any) -> bool:
+    """Whether these are any Python objects, and no native lists or structs."""
+    return isinstance(dtype, np.dtype) and dtype.metadata == OBJECTS.metadata
+
+
+def is_times(dtype: Any) -> bool:
+    return kind_of(dtype) == TIME
+
+
+def is_time(value: Any) -> bool:
+    """Whether it is a time of day of which a number says all."""
+    return type(value) is datetime.time and value.tzinfo is None and not value.fold
+
+
+def plain_dtype(dtype: Any) -> Any:
+    """The same as pandas has it: any objects are of one type there."""
+    return np.dtype(object) if isinstance(dtype, np.dtype) and dtype.kind == "O" else _logical.as_in_pandas(dtype)
+
+
+def type_of(column: pd.Series) -> Any:
+    """The type of a column that the library has to carry; None: it has that type. Without values nobody can tell."""
+    if (backed := _logical.backed(column.dtype)) is not None and not _logical.is_wide(backed):
+        return backed
+    if column.dtype != object:
+        if isinstance(column.dtype, pd.IntervalDtype):
+            return OBJECTS
+        return column.dtype if is_carried(column.dtype) else _logical.wide_type_of(column)
+    if is_any(column.dtype):  # an example that was made with the dtype of a lazy column
+        return OBJECTS
+    inferred = pd.api.types.infer_dtype(column, skipna=True)
+    if inferred == "decimal":
+        try:
+            found = pa.array(column, from_pandas=True).type
+        except (pa.ArrowInvalid, TypeError):  # more digits than there is room for, or an infinity
+            return OBJECTS
+        return _logical.decimals(_logical.MOST_DIGITS, found.scale) if _logical.is_arrow_decimal(found) else OBJECTS
+    if inferred == "bytes":
+        return _logical.BINARY
+    if inferred == "time" and all(map(is_time, column.dropna())):
+        return TIMES
+    return OBJECTS if inferred in ("mixed", "mixed-integer", "time", "complex", "interval", "period") else None
+
+
+# ---- values ----
+
+
+def encoded(column: pd.Series, dtype: Any) -> pd.Series:
+    """What stands for the values of a column.   Errors: TypeError, ValueError: there are others than those of the type."""
+    kind = kind_of(dtype) or 0
+    if _nested.name_of(dtype):
+        return _nested.encoded(column, dtype)
+    if _logical.name_of(dtype):
+        return _logical.encoded(column, dtype)
+    if kind == TIME:
+        return microseconds(column)
+    if kind & KIND == PERIOD:
+        numbers = column.astype(dtype).array.asi8  # type: ignore[attr-defined]
+        return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
+    is_there = column.notna().to_numpy()
+    texts = np.full(len(column), None)
+    texts[is_there] = np.asarray(_objects.each_encoded(list(itertools.compress(column, is_there))), object)
+    return pd.Series(texts, column.index, dtype=STR, name=column.name)
+
+
+def microseconds(times: pd.Series) -> pd.Series:
+    """Times of day as numbers.   Errors: TypeError, there are other values."""
+    if not all(map(is_time, times.dropna())):
+        raise TypeError(f"column {times.name!r} mixes timezone-naive times of day with other values: "
+                        "convert all to strings with astype(str)")
+    numbers = pa.array(times.astype(object), pa.time64("us"), from_pandas=True).cast(pa.int64())
+    return pd.Series(pd.Int64Dtype().__from_arrow__(numbers), times.index, name=times.name)  # type: ignore[attr-defined]
+
+
+def restored(column: pd.Series, dtype: Any) -> pd.Series:
+    """The opposite of encoded()."""
+    if _nested.name_of(dtype):
+        return _nested.restored(column, dtype)
+    if _logical.name_of(dtype):
+        return _logical.restored(column, dtype)
+    kind, missing = kind_of(dtype) or 0, np.asarray(column.array.isna())
+    if kind == TIME and column.dtype == object:  # results have their type
+        return column
+    if kind == TIME:
+        times = pa.array(pd.array(column, dtype="Int64")).cast(pa.time64("us")).to_numpy(zero_copy_only=False)
+        return pd.Series(times, column.index, dtype=object, name=column.name)
+    if kind & KIND == PERIOD:
+        numbers = pd.array(column, dtype="Int64").fillna(np.iinfo(np.int64).min).to_numpy(np.int64)
+        return pd.Series(pd.PeriodIndex.from_ordinals(numbers, freq=dtype.freq), column.index, name=column.name)
+    values = np.empty(len(column), dtype=object)
+    values[:] = None
+    there = np.flatnonzero(np.logical_not(missing))
+    for i, value in zip(there.tolist(), _objects.decoded(column.to_numpy(object)[there].tolist())):
+        values[i] = value
+    return pd.Series(values, column.index, dtype=object, name=column.name)
+
+
+def has_map(of: pa.DataType) -> bool:
+    return pa.types.is_map(of) or any(has_map(of.field(i).type) for i in range(of.num_fields))
+
+
+def in_arrow(column: pd.Series, dtype: Any) -> pa.Array:
+    """What stands for the values of a column, as these are in Arrow."""
+    values = restored(column, dtype)
+    try:
+        made = pa.array(values, pa.time64("us") if is_times(dtype) else None, from_pandas=True)
+    except pa.ArrowException as problem:
+        raise TypeError(f"column {column.name!r} has values of several types, which Arrow does not support: {problem}") from None
+    return made.combine_chunks() if isinstance(made, pa.ChunkedArray) else made

@@ -1,0 +1,1 @@
+"""Dask's graphs and collections on cdask's schedulers."""

@@ -1,0 +1,50 @@
+"""cdask's schedulers as Dask's default scheduler."""
+from __future__ import annotations
+
+import sys
+from collections.abc import Sequence
+from typing import Any
+
+import dask
+import dask.threaded
+
+from .. import _compute, _tasks
+from .._computing import _collections
+from .._computing._traversal import is_collection
+from .._support import _clients, _forked
+from . import _from_dask
+from ._dask_mixed import for_bags, is_bag, on_dask_client
+
+
+def get_by_default(graph: Any, keys: Any, options: dict[str, Any]) -> Any:
+    """Runs a graph of Dask's on the scheduler that cdask.compute() would choose."""
+    if _tasks.running() or _forked.is_forked():  # waiting for a cluster would keep a slot that it needs
+        return _from_dask.get(graph, keys, **{**options, "scheduler": "sync"})
+    if (client := _compute.Options().dask_client) is not None:
+        return client.get(graph, keys, **options)
+    if has_dask_callbacks() and _compute.chosen_scheduler() is None and not _compute.has_default_client():
+        return dask.threaded.get(graph, keys, **options)
+    return _from_dask.get(graph, keys, **for_bags(options, [is_bag(graph)]))
+
+
+def persist_by_default(collections: Sequence[Any], options: dict[str, Any]) -> list[Any]:
+    """The same for dask.persist(). Once a library uses the twin of a client, it expects Dask's own futures."""
+    twin = connected_twin() if _compute.chosen_scheduler() in (None, _clients.open_current_client()) else None
+    if twin is not None and not any(map(is_collection, collections)):
+        return on_dask_client("persist", collections, twin, options)
+    passed = {"optimize_graph": options.get("optimize_graph", True), **_from_dask.own_options(options)}
+    if _tasks.running() or _forked.is_forked():
+        passed["scheduler"] = "sync"
+    return list(_collections.persist(*collections, traverse=False, **passed))
+
+
+def has_dask_callbacks() -> bool:
+    """Dask's progress bars and profilers observe its own schedulers only."""
+    return bool(getattr(getattr(sys.modules.get("dask.callbacks"), "Callback", None), "active", None))
+
+
+def connected_twin() -> Any:
+    if not _compute.has_default_client():
+        return None
+    twin = _clients.twins.get(_clients.open_current_client() or _clients.default_client())
+    return twin if twin is not None and twin.is_connected else None

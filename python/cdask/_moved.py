@@ -1,0 +1,45 @@
+"""The paths that modules had in earlier releases, whose pickles and clients name them."""
+from __future__ import annotations
+
+import importlib
+import sys
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+from typing import Any
+
+FROM_THE_TOP = {
+    "_support": "_absent _advice _after_import _clients _collector _data_warning _dot _file_errors _forked _os_errors "
+        "_pandas_versions _patches _redact _requirements _shown _sizes _stacks _upcalls",
+    "_binding": "_annotations _dashboard _errors _exceptions _ignored _kept_futures _lifetime _logged _signals "
+        "_storage_driver _storage_process _table_versions _waiting _warnings",
+    "_serializing": "_fixed_functions _pickled_exceptions _pickling _stateless _task_state",
+    "_conversion": "_arrow _batches _carried _date32 _labels _logical _native_value _nested _objects _schema _uuids _values "
+        "_words _zones",
+    "_computing": "_collections _endings _known_call _portable _replay _traversal _watching",
+    "_on_dask": "_dask_bundle _dask_fusion _dask_joint_plan _dask_memory _dask_protocol _dask_recovery _dask_spill "
+        "_dask_worker _dispatch_plugin _nanny_plugin _pause_plugin _scheduler_plugin _shard_store _stale_plugin "
+        "_to_dask",
+    "_for_dask": "_dask_api _dask_compiler _dask_hooks _dask_in_process _dask_mixed _dask_ml _dask_programs _dask_rechunk "
+        "_dask_scheduler _dask_settings _dask_shuffles _from_dask",
+}
+PATHS = {f"cdask.{name}": f"cdask.{folder}.{name}" for folder, names in FROM_THE_TOP.items() for name in names.split()}
+
+
+class Importer:
+    """Imports a module by its old path."""
+
+    def find_spec(self, name: str, path: Any = None, target: Any = None) -> ModuleSpec | None:
+        return ModuleSpec(name, self) if name in PATHS else None  # type: ignore[arg-type]
+
+    def create_module(self, spec: ModuleSpec) -> ModuleType:
+        """Another thread may get this placeholder from sys.modules, so it forwards to the module."""
+        moved, placeholder = importlib.import_module(PATHS[spec.name]), ModuleType(spec.name)
+        vars(placeholder)["__getattr__"] = moved.__getattribute__
+        return placeholder
+
+    def exec_module(self, module: ModuleType) -> None:
+        sys.modules[module.__name__] = sys.modules[PATHS[module.__name__]]
+
+
+def install() -> None:
+    sys.meta_path.append(Importer())

@@ -1,0 +1,1 @@
+"""The library's graphs on Dask's scheduler and workers."""

@@ -1,0 +1,1 @@
+"""Functions, objects and exceptions on their way to other processes."""

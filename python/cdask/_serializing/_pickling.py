@@ -1,0 +1,161 @@
+"""Pickles Python objects for other processes."""
+import importlib
+import io
+import itertools
+import os
+import pickle
+import sys
+import threading
+import traceback
+from collections.abc import Iterator
+from typing import Any
+
+import cloudpickle
+
+from .._support import _patches
+from .._support._forked import guarded, is_forked
+
+# No fork happens while a thread is inside cloudpickle's table of classes: the new process would wait for it for ever.
+if (_table := _patches.find(_patches.CLASS_LOCK)) is not _patches.MISSING:
+    guarded(_table)
+
+
+def pickled(thing):
+    """The pickle of an object. Functions and classes that the other process can import are pickled by name, and for
+    forked processes also those of the program itself. Others are included in the pickle."""
+    try:
+        data = pickle.dumps(thing, protocol=pickle.HIGHEST_PROTOCOL)
+        if is_forked() or b"__main__" not in data:
+            return data
+    except Exception:
+        pass
+    return cloudpickle.dumps(thing)
+
+
+def serialized(thing, pickled=pickled):
+    """pickled(thing). If that fails, a TypeError from the reason is raised, as by Dask's clusters; forked processes get
+    the reason itself."""
+    try:
+        return pickled(thing)
+    except Exception as problem:
+        if is_forked():
+            raise
+        raise not_serializable(thing, problem) from problem
+
+
+NOT_SERIALIZABLE = "Could not serialize object of type"
+
+
+def not_serializable(thing: Any, problem: Exception, role: str = "") -> TypeError:
+    return TypeError(f"{NOT_SERIALIZABLE} {type(thing).__name__}{role and f', {role}'}: {summary(problem)}")
+
+
+def can_pickle(thing: Any) -> bool:
+    try:
+        pickled_in_parts(thing)
+    except Exception:
+        return False
+    return True
+
+
+_imported = {"builtins"}  # modules whose pickles need not wait for the imports of others
+_importing = threading.RLock()
+IMPORT_WAIT = 30  # seconds; the importing thread may in turn be waiting for this one
+
+
+def _new_import_lock():
+    global _importing
+    _importing = threading.RLock()
+
+
+os.register_at_fork(after_in_child=_new_import_lock)
+
+
+def _import_parents(module: str) -> None:
+    """Python locks a module before its package, and does not wait for a package that another thread is importing."""
+    if module not in sys.modules or module.startswith("cdask."):
+        names = module.split(".")
+        for end in range(1, len(names)):
+            importlib.import_module(".".join(names[:end]))
+
+
+class Unpickler(pickle.Unpickler):
+    """Imports in one thread at a time. Threads that enter a package by different modules at once see it half imported."""
+
+    def find_class(self, module, name):
+        if module in _imported:
+            return super().find_class(module, name)
+        lock = _importing
+        is_locked = lock.acquire(timeout=IMPORT_WAIT)
+        try:
+            _import_parents(module)
+            found = super().find_class(module, name)
+            _imported.add(module)
+            return found
+        finally:
+            if is_locked:
+                lock.release()
+
+
+def unpickled(data, buffers=None):
+    """The object of a pickle, for threads that unpickle at the same time."""
+    if type(data) is bytes and data.startswith(b"\x80\x05") and data.find(pickle.STACK_GLOBAL) < 0:  # it imports nothing
+        return pickle.loads(data, buffers=buffers)
+    return Unpickler(io.BytesIO(data), buffers=buffers).load()
+
+
+plain_unpickled = pickle.loads  # for a pickle that is known to import nothing
+
+
+def each_unpickled(pickles: Iterator[bytes]) -> Iterator[Any]:
+    """The values of a column. The first one imports what they need, so the others can go the fast way."""
+    yield from map(unpickled, itertools.islice(pickles, 1))
+    yield from map(pickle.loads, pickles)
+
+
+def summary(problem):
+    """The class and the text of an exception."""
+    return "".join(traceback.format_exception_only(problem)).strip()
+
+
+PART = 65536  # bytes; larger buffers are not copied into the pickle
+
+
+class Buffers(list[memoryview]):
+    """The large buffers of a pickle."""
+
+    __slots__ = ()
+    least = PART
+
+    def is_in_band(self, buffer: pickle.PickleBuffer) -> bool:
+        """A `buffer_callback`."""
+        try:
+            raw = buffer.raw()
+        except BufferError:  # the buffer is not contiguous
+            return True
+        if raw.nbytes >= self.least:
+            self.append(raw)
+        return raw.nbytes < self.least
+
+
+def dumped(kind: Any, thing: Any, buffers: Buffers, memo: dict[int, Any]) -> bytes:
+    """dumps() by a class of pickler. `memo` gets what the pickle has in it."""
+    pickler = kind(file := io.BytesIO(), 5, buffer_callback=buffers.is_in_band)
+    pickler.dump(thing)
+    memo.update(pickler.memo.copy())
+    return file.getvalue()
+
+
+def pickled_in_parts(thing, memo=None, kind=Buffers):
+    """The same, with large buffers kept separate: (bytes, [memoryview ...]). The dict `memo` gets the pickler's: a number and an
+    object by each id."""
+    buffers = kind()
+    try:
+        data = (pickle.dumps(thing, 5, buffer_callback=buffers.is_in_band) if memo is None else
+                dumped(pickle.Pickler, thing, buffers, memo))
+        if data.find(b"__main__") < 0 or is_forked():
+            return data, buffers
+    except Exception:
+        pass
+    buffers.clear()
+    return dumped(cloudpickle.Pickler, thing, buffers, {} if memo is None else memo), buffers

@@ -1,0 +1,1 @@
+"""Helpers that do not call the library."""
