@@ -257,6 +257,11 @@ DK_API dk_frame dk_index(dk_frame frame);
 /* Level `i` of the index, counted from 0, as a series with the name of the level.
  * Errors (carried): DK_EINVAL (there is no such level). */
 DK_API dk_frame dk_index_level(dk_frame frame, int32_t i);
+/* A series that dk_set_index() and dk_groupby() make an index of several levels. `keys` has the
+ * values: dk_call("row_key_with_missing") of the levels, or dk_index() of such an index. Of the
+ * series `levels` only the names and types count.
+ * Errors (carried): DK_EINVAL. */
+DK_API dk_frame dk_multi_index(dk_frame keys, const dk_frame *levels, size_t nlevels);
 /* The partitions with these numbers, counted from 0, in this order. The others are not computed.
  * Errors (carried): DK_EINVAL (there is no such partition; `count` is 0).
  * Source: dask.dataframe DataFrame.partitions. */
@@ -396,6 +401,20 @@ typedef enum dk_nulls {
 } dk_nulls;
 /* Returns that for column `i`, from statistics and operators. It reads no rows. */
 DK_API dk_nulls dk_frame_column_nulls(dk_frame frame, int32_t i);
+
+/* What pandas knows of an axis beside its labels. The library does not interpret these strings. A
+ * result has those on which its inputs with the same axis agree, and descriptions have them. */
+typedef enum dk_axis_property {
+    DK_COLUMNS_NAMES,  /* columns.names */
+    DK_COLUMNS_DTYPE,  /* columns.dtype */
+    DK_INDEX_FREQUENCY /* index.freq, which holds unless rows were dropped or moved since */
+} dk_axis_property;
+/* The same frame with a copy of `value` as that property, or without it if `value` is NULL. */
+DK_API dk_frame dk_with_axis_property(dk_frame frame, dk_axis_property property, const char *value);
+/* Returns the property, or NULL.
+ * Ownership: borrowed from the frame. */
+DK_API const char *dk_frame_axis_property(dk_frame frame, dk_axis_property property);
+
 /* Returns how many levels the index has: one for each key that the rows were grouped by, else 1. */
 DK_API int32_t dk_frame_index_nlevels(dk_frame frame);
 /* Returns the name of the index, or NULL if it has none, or several levels.

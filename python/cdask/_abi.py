@@ -742,6 +742,8 @@ functions(
     dk_frame_column_dtype=(dk_type, dk_frame, c_int32),
     dk_frame_column_nulls=(dk_nulls, dk_frame, c_int32),
     dk_frame_index_nlevels=(c_int32, dk_frame),
+    dk_with_axis_property=(dk_frame, dk_frame, c_int, c_char_p), dk_frame_axis_property=(c_char_p, dk_frame, c_int),
+    dk_multi_index=(dk_frame, dk_frame, POINTER(dk_frame), c_size_t),
     dk_frame_index_name=(c_char_p, dk_frame),
     dk_frame_index_type=(dk_type, dk_frame),
     dk_frame_index_dtype=(dk_type, dk_frame),
@@ -1378,3 +1380,4 @@ functions(
     dk_future_retry=(dk_status, future_p, error_p),
     dk_future_free=(None, future_p), dk_future_kept=(dk_status, future_p, value_p),
 )
+DK_COLUMNS_NAMES, DK_COLUMNS_DTYPE, DK_INDEX_FREQUENCY = range(3)

@@ -32,7 +32,7 @@ static dk_status settle_index(const struct arrow_stream *stream, dk_table *table
 {
     struct column *index = stream->drops_index ? NULL : table_index_column(table);
     dk_status status = index || stream->drops_index
-                           ? table_relabel(table, 0, table->index_name, index, out)
+                           ? table_relabel(table, 0, table->index_fields, index, out)
                            : DK_ENOMEM;
     column_unref(index);
     dk_table_unref(table);

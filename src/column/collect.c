@@ -178,9 +178,9 @@ static dk_status collect_columns(struct memory *memory, const struct table_rows 
         nrows += parts[i].nrows;
     for (int32_t i = 0; i < table->ncolumns + (table->index != NULL); i++)
         DK_TRY(column_collect(memory, parts, nparts, i, &columns[i], err));
-    dk_status status =
-        table_new(memory, nrows, table->ncolumns, (const char *const *)table->names, columns,
-                  table->index_name, columns[table->ncolumns], table->is_series, out);
+    dk_status status = table_new_indexed(
+        memory, nrows, table->ncolumns, (const char *const *)table->names, columns,
+        table->index_fields, columns[table->ncolumns], table->is_series, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 

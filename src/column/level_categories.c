@@ -30,14 +30,21 @@ static void write_category(struct text *text, struct word category)
     }
 }
 
-void level_categories_write(struct text *text, const struct column *dictionary)
+dk_status level_categories_encode(struct arena *arena, const struct column *dictionary,
+                                  const char **out)
 {
+    *out = NULL;
     if (!dictionary || !dictionary->view.nrows ||
         (!dictionary->is_ordered && categories_are_sorted(&dictionary->view)))
-        return;
-    text_putc(text, dictionary->is_ordered ? ORDERED : UNORDERED);
+        return DK_OK;
+    struct text text;
+    text_init(&text, arena->memory);
+    text_putc(&text, dictionary->is_ordered ? ORDERED : UNORDERED);
     for (int64_t i = 0; i < dictionary->view.nrows; i++)
-        write_category(text, word_at(&dictionary->view, i));
+        write_category(&text, word_at(&dictionary->view, i));
+    *out = text.failed ? NULL : arena_strdup(arena, text.data);
+    text_deinit(&text);
+    return *out ? DK_OK : DK_ENOMEM;
 }
 
 /* Appends the category that begins at `*at` to `out`, and moves `*at` past it. */

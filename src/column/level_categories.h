@@ -6,12 +6,14 @@
 #ifndef COLUMN_LEVEL_CATEGORIES_H
 #define COLUMN_LEVEL_CATEGORIES_H
 
+#include "base/arena.h"
 #include "base/text.h"
 #include "column/kernels/strings/words.h"
 
-/* Appends the encoding of `dictionary`, which may be NULL. Appends nothing for unordered categories
+/* The encoding of `dictionary`, which may be NULL. It is NULL for unordered categories
  * that are sorted, as the values of the rows give the same order. */
-void level_categories_write(struct text *text, const struct column *dictionary);
+dk_status level_categories_encode(struct arena *arena, const struct column *dictionary,
+                                  const char **out) DK_NODISCARD;
 
 /* Replaces `*column`, a category, by one with the `encoded` categories. Values that are not among
  * them are added. Errors: DK_ENOMEM, DK_EPARSE (malformed encoding); `*column` is unchanged. */

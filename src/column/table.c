@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "column/levels.h"
-
 static char *copy_name(struct memory *memory, const char *name)
 {
     size_t nbytes = strlen(name) + 1;
@@ -31,9 +29,8 @@ static void table_free(dk_table *table)
     size_t n = (size_t)table->ncolumns;
     memory_free(memory, table->names, n * sizeof(*table->names));
     memory_free(memory, table->columns, n * sizeof(*table->columns));
-    free_name(memory, table->index_name);
     column_unref(table->index);
-    memory_free(memory, table, sizeof(*table));
+    memory_free(memory, table, sizeof(*table) + index_fields_nbytes(table->index_fields));
 }
 
 static dk_status fill_columns(dk_table *table, const char *const *names,
@@ -59,7 +56,16 @@ dk_status table_new(struct memory *memory, int64_t nrows, int32_t ncolumns,
                     const char *const *names, struct column *const *columns, const char *index_name,
                     struct column *index, bool is_series, dk_table **out)
 {
-    dk_table *table = memory_calloc(memory, sizeof(*table));
+    return table_new_indexed(memory, nrows, ncolumns, names, columns, index_named(index_name),
+                             index, is_series, out);
+}
+
+dk_status table_new_indexed(struct memory *memory, int64_t nrows, int32_t ncolumns,
+                            const char *const *names, struct column *const *columns,
+                            struct index_fields index_fields, struct column *index, bool is_series,
+                            dk_table **out)
+{
+    dk_table *table = memory_calloc(memory, sizeof(*table) + index_fields_nbytes(index_fields));
     if (!table)
         return DK_ENOMEM;
     atomic_init(&table->refs, 1);
@@ -69,12 +75,9 @@ dk_status table_new(struct memory *memory, int64_t nrows, int32_t ncolumns,
     table->ncolumns = ncolumns;
     table->is_series = is_series;
     table->index = column_ref(index);
+    char *behind = (char *)(table + 1);
+    table->index_fields = index_fields_put(&behind, index_fields);
     dk_status status = fill_columns(table, names, columns);
-    if (status == DK_OK && index_name) {
-        table->index_name = copy_name(memory, index_name);
-        if (!table->index_name)
-            status = DK_ENOMEM;
-    }
     if (status != DK_OK) {
         table_free(table);
         return status;
@@ -144,7 +147,7 @@ int32_t dk_table_find_column(const dk_table *table, const char *name)
 
 const char *dk_table_index_name(const dk_table *table)
 {
-    return levels_read(table->index_name, NULL) ? NULL : table->index_name;
+    return table->index_fields.name;
 }
 
 dk_type table_index_storage(const dk_table *table)
@@ -183,8 +186,9 @@ static dk_status slice(dk_table *table, int64_t start, int64_t nrows, struct col
             status = DK_ENOMEM;
     }
     if (status == DK_OK) {
-        status = table_new(memory, nrows, table->ncolumns, (const char *const *)table->names,
-                           columns, table->index_name, index, table->is_series, out);
+        status =
+            table_new_indexed(memory, nrows, table->ncolumns, (const char *const *)table->names,
+                              columns, table->index_fields, index, table->is_series, out);
     }
     for (int32_t i = 0; columns && i < table->ncolumns; i++)
         column_unref(columns[i]);

@@ -3,6 +3,7 @@
 #define COLUMN_TABLE_H
 
 #include "column/column.h"
+#include "column/types/index_fields.h"
 
 /* Immutable once shared. `index` NULL: rows are labelled 0 .. nrows - 1 (pandas RangeIndex).
  * Names are owned by the table; names[0] may be NULL for an unnamed series. */
@@ -15,7 +16,7 @@ struct dk_table {
     bool is_series;
     char **names;
     struct column **columns;
-    char *index_name;
+    struct index_fields index_fields; /* its strings and levels lie behind the table */
     struct column *index;
 };
 
@@ -24,6 +25,11 @@ struct dk_table {
 dk_status table_new(struct memory *memory, int64_t nrows, int32_t ncolumns,
                     const char *const *names, struct column *const *columns, const char *index_name,
                     struct column *index, bool is_series, dk_table **out) DK_NODISCARD;
+/* The same with an index that may have levels. */
+dk_status table_new_indexed(struct memory *memory, int64_t nrows, int32_t ncolumns,
+                            const char *const *names, struct column *const *columns,
+                            struct index_fields index_fields, struct column *index, bool is_series,
+                            dk_table **out) DK_NODISCARD;
 /* Rows of `tables` one after another; names and types must agree (DK_ETYPE names the column).
  * Numbered rows become an int64 index that starts again at every table (pandas concat), except for
  * a single table. */
@@ -56,7 +62,7 @@ dk_status table_take(const dk_table *table, int32_t first_column, const int64_t 
                      int64_t nrows, bool relabel, dk_table **out, dk_error *err) DK_NODISCARD;
 /* The columns of `table` from `first_column` on with other labels, which are borrowed; NULL: they
  * are numbered from 0. */
-dk_status table_relabel(dk_table *table, int32_t first_column, const char *index_name,
+dk_status table_relabel(dk_table *table, int32_t first_column, struct index_fields index_fields,
                         struct column *index, dk_table **out) DK_NODISCARD;
 /* `table` without names and index, and with `count` more columns in front, which are borrowed. */
 dk_status table_prepend(const dk_table *table, struct column *const *first, int32_t count,

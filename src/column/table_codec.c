@@ -3,6 +3,7 @@
 #include "column/children.h"
 #include "column/logical/annotation.h"
 #include "column/nested/annotation.h"
+#include "column/types/index_codec.h"
 
 enum part {
     HAS_DATA = 1,
@@ -121,7 +122,7 @@ dk_status table_put(struct writer *out, struct pieces *pieces, const dk_table *t
     writer_u32(out, (uint32_t)table->ncolumns);
     writer_u8(out, table->is_series);
     writer_u8(out, table->index != NULL);
-    writer_text(out, table->index_name);
+    index_fields_write(out, table->index_fields);
     if (table->index)
         DK_TRY(put_column(out, pieces, table->index));
     for (int32_t i = 0; i < table->ncolumns; i++) {
@@ -303,7 +304,8 @@ struct draft {
     bool is_series;
     const char **names;
     struct column **columns;
-    const char *index_name;
+    struct index_fields index_fields;
+    struct arena levels;
     struct column *index;
 };
 
@@ -311,7 +313,7 @@ static dk_status get_draft(struct reader *reader, struct draft *draft)
 {
     size_t n = (size_t)draft->ncolumns;
     bool has_index = cursor_u8(reader->cursor);
-    draft->index_name = cursor_text(reader->cursor);
+    DK_TRY(index_fields_decode(&draft->levels, cursor_text(reader->cursor), &draft->index_fields));
     if (has_index)
         DK_TRY(get_column(reader, draft->nrows, &draft->index));
     if (has_index && draft->index->view.type == CONTAINER_TYPE)
@@ -333,6 +335,7 @@ static void free_draft(struct memory *memory, struct draft *draft)
     for (size_t i = 0; draft->columns && i < n; i++)
         column_unref(draft->columns[i]);
     column_unref(draft->index);
+    arena_deinit(&draft->levels);
     memory_free(memory, draft->names, n * sizeof(*draft->names));
     memory_free(memory, draft->columns, n * sizeof(*draft->columns));
 }
@@ -348,11 +351,12 @@ dk_status table_get(struct memory *memory, struct cursor *cursor, struct buffer_
         (draft.is_series && ncolumns != 1))
         return DK_EPARSE;
     draft.ncolumns = (int32_t)ncolumns;
+    arena_init(&draft.levels, memory);
     struct reader reader = {memory, cursor, buffers, 0};
     dk_status status = get_draft(&reader, &draft);
     if (status == DK_OK) {
-        status = table_new(memory, draft.nrows, draft.ncolumns, draft.names, draft.columns,
-                           draft.index_name, draft.index, draft.is_series, out);
+        status = table_new_indexed(memory, draft.nrows, draft.ncolumns, draft.names, draft.columns,
+                                   draft.index_fields, draft.index, draft.is_series, out);
     }
     free_draft(memory, &draft);
     return status;

@@ -221,9 +221,10 @@ static dk_status join_tables(struct table_joining *joining, dk_table **out, dk_e
         status = joining_end(&joining->joinings[i], status, &joining->columns[i], err);
     if (status != DK_OK) /* which nothing has told yet if no column was begun */
         return joining->nbegun ? status : error_nomem(err);
-    status = table_new(joining->memory, nrows, first->ncolumns, (const char *const *)first->names,
-                       joining->columns, joining->options.drops_index ? NULL : first->index_name,
-                       joining->columns[first->ncolumns], first->is_series, out);
+    status = table_new_indexed(joining->memory, nrows, first->ncolumns,
+                               (const char *const *)first->names, joining->columns,
+                               joining->options.drops_index ? INDEX_UNNAMED : first->index_fields,
+                               joining->columns[first->ncolumns], first->is_series, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 

@@ -30,10 +30,10 @@ dk_status table_take(const dk_table *table, int32_t first_column, const int64_t 
     if (!columns)
         return error_nomem(err);
     dk_status status = take_columns(table, first_column, rows, nrows, relabel, columns, err);
-    if (status == DK_OK &&
-        table_new(table->memory, nrows, ncolumns, (const char *const *)table->names + first_column,
-                  columns, relabel ? NULL : table->index_name, columns[ncolumns], table->is_series,
-                  out) != DK_OK)
+    if (status == DK_OK && table_new_indexed(table->memory, nrows, ncolumns,
+                                             (const char *const *)table->names + first_column,
+                                             columns, relabel ? INDEX_UNNAMED : table->index_fields,
+                                             columns[ncolumns], table->is_series, out) != DK_OK)
         status = error_nomem(err);
     for (int32_t i = 0; i <= ncolumns; i++)
         column_unref(columns[i]);
@@ -41,10 +41,11 @@ dk_status table_take(const dk_table *table, int32_t first_column, const int64_t 
     return status;
 }
 
-dk_status table_relabel(dk_table *table, int32_t first_column, const char *index_name,
+dk_status table_relabel(dk_table *table, int32_t first_column, struct index_fields index_fields,
                         struct column *index, dk_table **out)
 {
-    return table_new(table->memory, table->nrows, table->ncolumns - first_column,
-                     (const char *const *)table->names + first_column,
-                     table->columns + first_column, index_name, index, table->is_series, out);
+    return table_new_indexed(table->memory, table->nrows, table->ncolumns - first_column,
+                             (const char *const *)table->names + first_column,
+                             table->columns + first_column, index_fields, index, table->is_series,
+                             out);
 }

@@ -2,6 +2,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "column/types/index_codec.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/versions.h"
@@ -27,12 +28,14 @@ enum entry {
     HAD_NULLS, /* for each column: whether it is NULLS_LIKELY, which its rows may no longer show */
     FIELD_BOUNDS, /* for each column: its bound if it is NULLS_POSSIBLE, else null */
     INTEGER_KEYS, /* for each column: whether it is one */
-    NENTRIES
+    AXES,         /* one for each dk_axis_property */
+    NENTRIES = AXES + NAXIS_PROPERTIES
 };
 static const char *const entries[NENTRIES] = {
-    "is_frame",  "index_type",   "index_name",   "numbered", "is_reduced",
-    "names",     "types",        "first_pieces", "versions", "index_is_positional",
-    "had_nulls", "field_bounds", "integer_keys"};
+    "is_frame",       "index_type",   "index_name",   "numbered",      "is_reduced",
+    "names",          "types",        "first_pieces", "versions",      "index_is_positional",
+    "had_nulls",      "field_bounds", "integer_keys", "columns_names", "columns_dtype",
+    "index_frequency"};
 
 /* ---- describing ---- */
 
@@ -112,6 +115,16 @@ static dk_status list_versions(dk_frame frame, dk_value *out)
     return status;
 }
 
+static dk_status describe_index(dk_frame frame, dk_value *out)
+{
+    struct text scratch;
+    text_init(&scratch, frame.dk->memory);
+    const char *encoded = index_fields_encode(frame.expression->rows->index_fields, &scratch);
+    dk_status status = scratch.failed ? DK_ENOMEM : text_or_null(frame.dk, encoded, out);
+    text_deinit(&scratch);
+    return status;
+}
+
 static dk_status describe(dk_frame frame, dk_value *values)
 {
     const struct dk_expression *expression = frame.expression;
@@ -122,7 +135,9 @@ static dk_status describe(dk_frame frame, dk_value *values)
     values[REDUCED] = dk_value_bool(rows->is_reduced);
     if (index_is_known_positional(frame))
         values[POSITIONAL] = dk_value_bool(true);
-    DK_TRY(text_or_null(frame.dk, rows->index_name, &values[INDEX_NAME]));
+    for (int i = 0; i < NAXIS_PROPERTIES; i++)
+        DK_TRY(text_or_null(frame.dk, expression->axes[i], &values[AXES + i]));
+    DK_TRY(describe_index(frame, &values[INDEX_NAME]));
     DK_TRY(list_pieces(frame, &values[PIECES]));
     DK_TRY(list_versions(frame, &values[VERSIONS]));
     DK_TRY(list_columns(frame, HAD_NULLS, &values[HAD_NULLS]));
@@ -238,7 +253,6 @@ static bool read_description(dk_value map, struct description *out)
         !read_flag(map, REDUCED, &out->rows.is_reduced) || !are_columns(out, ntypes))
         return false;
     out->rows.index_type = (dk_type)index_type.as.integer;
-    out->rows.index_name = name_of(index_name);
     out->versions = name_of(dk_value_find(map, entries[VERSIONS]));
     dk_value positional = dk_value_find(map, entries[POSITIONAL]);
     out->index_is_positional = positional.kind == DK_KIND_BOOL && positional.as.boolean;
@@ -368,6 +382,25 @@ static dk_frame adopt_pieces(dk_context *dk, struct description *description, dk
     return adopted;
 }
 
+static dk_frame adopt_with_axes(dk_context *dk, struct description *description,
+                                dk_table *divisions, const dk_value *results, size_t nresults)
+{
+    const char *index = name_of(dk_value_find(description->map, entries[INDEX_NAME]));
+    dk_frame frame = frame_nomem(dk);
+    struct arena arena;
+    arena_init(&arena, dk->memory);
+    if (index_fields_decode(&arena, index, &description->rows.index_fields) == DK_OK)
+        frame = (description->first_pieces ? adopt_pieces : adopt)(dk, description, divisions,
+                                                                   results, nresults);
+    arena_deinit(&arena);
+    if (frame.expression->error)
+        return frame;
+    struct dk_expression wanted = frame_draft(frame.expression);
+    for (int i = 0; i < NAXIS_PROPERTIES; i++)
+        wanted.axes[i] = name_of(dk_value_find(description->map, entries[AXES + i]));
+    return frame_intern_like(dk, &wanted, frame.expression);
+}
+
 dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions,
                   const dk_value *results, size_t nresults)
 {
@@ -378,8 +411,7 @@ dk_frame dk_adopt(dk_context *dk, dk_value description, dk_table *divisions,
     if (nresults && nresults <= INT32_MAX && read_description(description, &read) &&
         read_pieces(description, nresults, &read) &&
         (!divisions || dk_table_nrows(divisions) == (int64_t)read.npartitions + 1))
-        return hand_out(
-            (read.first_pieces ? adopt_pieces : adopt)(dk, &read, divisions, results, nresults));
+        return hand_out(adopt_with_axes(dk, &read, divisions, results, nresults));
     error_set(&err, DK_EINVAL, "this does not describe a persisted frame of %zu partitions",
               nresults);
     return hand_out(frame_error(dk, &err));

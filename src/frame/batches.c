@@ -315,7 +315,7 @@ static dk_status slice_chunk(const struct batches *batches, int64_t nrows, dk_ta
     DK_TRY(table_window(table, batches->next_row, nrows, &rows));
     struct column *index =
         column_range(table->memory, batches->chunk.first_row + batches->next_row, nrows);
-    dk_status status = index ? table_relabel(rows, 0, table->index_name, index, out) : DK_ENOMEM;
+    dk_status status = index ? table_relabel(rows, 0, table->index_fields, index, out) : DK_ENOMEM;
     column_unref(index);
     dk_table_unref(rows);
     return status;
@@ -371,8 +371,9 @@ static dk_status empty_table(dk_frame frame, struct column **columns, dk_table *
     for (int32_t i = 0; i < rows->ncolumns; i++)
         DK_TRY(empty_column(memory, rows->columns[i]->type, &columns[i]));
     DK_TRY(empty_column(memory, rows->rows->index_type, &columns[rows->ncolumns]));
-    return table_new(memory, 0, rows->ncolumns, rows->names, columns, rows->rows->index_name,
-                     columns[rows->ncolumns], rows->shape == SHAPE_SERIES, out);
+    return table_new_indexed(memory, 0, rows->ncolumns, rows->names, columns,
+                             rows->rows->index_fields, columns[rows->ncolumns],
+                             rows->shape == SHAPE_SERIES, out);
 }
 
 dk_status batches_schema(dk_frame frame, dk_table **out)

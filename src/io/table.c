@@ -120,7 +120,7 @@ static dk_status find_bounds(const struct table_source *source, const struct col
     dk_status status = column_take(memory, &labels->view, at, count, &column, err);
     memory_free(memory, at, (size_t)count * sizeof(*at));
     DK_TRY(status);
-    const char *name = source->table->index_name;
+    const char *name = source->table->index_fields.name;
     status = table_new(memory, count, 1, &name, &column, NULL, NULL, true, out);
     column_unref(column);
     return status == DK_OK ? DK_OK : error_nomem(err);

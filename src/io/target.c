@@ -130,7 +130,8 @@ dk_status target_encode(const struct target_type *type, const char *path, dk_tab
     dk_table *shown = NULL, *plain = NULL;
     encoded_init(out, rows);
     out->hints = hints;
-    dk_status status = options->no_index ? table_relabel(rows, 0, NULL, NULL, &shown) : DK_OK;
+    dk_status status =
+        options->no_index ? table_relabel(rows, 0, INDEX_UNNAMED, NULL, &shown) : DK_OK;
     if (status == DK_OK && type->keeps_categories)
         plain = dk_table_ref(shown ? shown : rows);
     else if (status == DK_OK)
@@ -351,7 +352,7 @@ static dk_status cut_part(const struct table_encoding *how, dk_table *table, int
     struct column *numbers = column_range(table->memory, first, nrows);
     dk_status status = numbers ? table_window(table, first, nrows, &part) : DK_ENOMEM;
     if (status == DK_OK)
-        status = table_relabel(part, 0, NULL, numbers, out);
+        status = table_relabel(part, 0, INDEX_UNNAMED, numbers, out);
     dk_table_unref(part);
     column_unref(numbers);
     return status;

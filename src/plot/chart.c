@@ -236,7 +236,7 @@ static dk_status fill(struct chart *chart, dk_error *err)
         return error_nomem(err);
     DK_TRY(options->columns.count ? add_wanted_curves(chart, options->columns, err)
                                   : add_all_curves(chart, x, err));
-    const char *name = options->x ? options->x : chart->table->index_name;
+    const char *name = options->x ? options->x : chart->table->index_fields.name;
     chart->x_label = options->x_label ? options->x_label : name;
     fit_axes(chart);
     return DK_OK;

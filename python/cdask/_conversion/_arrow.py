@@ -49,20 +49,16 @@ def record_batch(columns, index):
         index = index.get_level_values(0)
     if isinstance(index, pd.MultiIndex):
         levels = _labels.level_values(index)
-        names += [UNNAMED_LEVEL.format(i) if level.name is None else index_text(level.name) for i, level in enumerate(levels)]
+        names += [UNNAMED_LEVEL.format(i) if level.name is None else _labels.text_of(level.name) for i, level in enumerate(levels)]
         arrays += [array(level.to_series(), f"level {i} of the index") for i, level in enumerate(levels)]
         return pa.RecordBatch.from_arrays(arrays, names=names, metadata={"cdask.levels": str(len(levels))}), None
     if is_numbered(index) and not arrays:  # a batch takes its length from its columns
         return pa.RecordBatch.from_arrays([pa.nulls(len(index))], names=[UNNAMED]).select([]), None
     if is_numbered(index):
         return pa.RecordBatch.from_arrays(arrays, names=names), None
-    names.append(UNNAMED if index.name is None else index_text(index.name))
+    names.append(UNNAMED if index.name is None else _labels.text_of(index.name))
     arrays.append(array(index.to_series(), "the index"))
     return pa.RecordBatch.from_arrays(arrays, names=names), names[-1]
-
-
-def index_text(name):
-    return _labels.text_of(name) if isinstance(name, (str, int, np.integer)) else str(name)
 
 
 def check_times(series, what):

@@ -1,29 +1,35 @@
-"""Column labels that are no texts, as the texts that the library has for names.
+"""Labels of any hashable kind, as the strings that the library has for names (src/column/types/label.h).
 
-Labels of several parts, such as ("x", "sum"), are the encoding of the levels of an index, and numbers have a mark before their
-digits: src/column/levels.h describes both. Bools, times and missing values have the same mark before their text. The library
-finds columns by their names, and pandas may have several of one name: each of those gets a number behind its name.
+Numbers, bools, times and tuples are written out. Any other label is registered under its string: names also come from files, so
+none is ever unpickled. The library finds columns by their names, and pandas may have several of one name: each of those gets a
+number behind its name.
 """
 from __future__ import annotations
 
 import datetime
 import functools
+import hashlib
+import itertools
 import re
 from collections import Counter
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Hashable, Iterable, Sequence
 from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     import pandas as pd
 
-PARTS, NUMBER, TEXT, AGAIN = "\x01", "\x02", "k", "\x03"
+TUPLE, SCALAR, AGAIN, DIGEST = "\x01", "\x02", "\x03", "\x04"
+PART = re.compile(rb"k([0-9]+):")
+REGISTERED_PART = re.compile(r"\x02[^\x01-\x04]*\x04[0-9a-f]{12}")
+REGISTERED: dict[str, Any] = {}  # labels by their strings
+STRINGS: dict[tuple[type, Any], str] = {}  # the opposite. Labels of two types can be equal, as Decimal(1) and 1 + 0j
 
 
 class Again:
     """What the labels have that several columns share: each is equal to itself only, so that its column can be found."""
 
-    kind: Any = str
+    label: Any = None
     again = 0
 
     def __eq__(self, other: object) -> bool:
@@ -38,22 +44,20 @@ class Again:
 
 @functools.cache
 def _again(kind: type) -> Any:
-    if kind is bool or issubclass(kind, (datetime.date, datetime.timedelta)):  # of which no other classes can be made
-        return type("Again", (Again, str), {"kind": staticmethod(lambda label: value_of(str(label)))})
-    return type("Again", (Again, kind), {"kind": kind})
+    return type("Again", (Again, kind), {})
 
 
 def numbered(label: Any, number: int) -> Any:
     """The label of one of several columns that are called `label`."""
-    kind: Any = type(label)
-    made = _again(kind)(text_of_value(label) if is_value(label) and not is_number(label) else label)
-    made.again = number
+    base: Any = label if type(label) in (str, int, float, tuple) else str(label)  # not every class has subclasses
+    made = _again(type(base))(base)  # type: ignore[arg-type]
+    made.label, made.again = label, number
     return made
 
 
 def plain(label: Any) -> Any:
     """The label as the user knows it."""
-    return label.kind(label) if isinstance(label, Again) else label
+    return label.label if isinstance(label, Again) else label
 
 
 def apart(labels: Iterable[Any]) -> list[Any]:
@@ -85,7 +89,14 @@ def is_number(label: Any) -> bool:
 
 def is_value(label: Any) -> bool:
     """Whether the label is no text, but a number, a bool, a time or a missing value."""
-    return isinstance(label, (Real, datetime.date, datetime.timedelta)) or is_bool(label)
+    is_written_out = type(label).__module__.partition(".")[0] in ("builtins", "numpy", "pandas", "datetime")  # no IntEnum
+    return is_written_out and isinstance(label, (Real, datetime.date, datetime.timedelta)) or is_bool(label)
+
+
+def is_label(key: Any) -> bool:
+    """Whether `key` is one label, and no list, mask, slice, function or lazy object."""
+    return isinstance(key, (str, tuple, frozenset, bytes)) or (
+        isinstance(key, Hashable) and not (callable(key) or isinstance(key, (Iterable, slice)) or hasattr(type(key), "compute")))
 
 
 def is_bool(label: Any) -> bool:
@@ -130,6 +141,25 @@ def value_of(text: str) -> Any:
     return time.tz_convert(zone[0]) if zone else time
 
 
+def register(string: str, label: Any) -> None:
+    """Takes over a label of another process."""
+    REGISTERED[string] = label
+    STRINGS[type(label), label] = string
+    decoded.cache_clear()
+
+
+def registered(label: Any) -> str:
+    """The string of a label that is not written out. Other processes make the same one of an equal label."""
+    if known := STRINGS.get((type(label), label)):
+        return known
+    readable = re.sub(r"[\x00-\x04]", "?", str(label))
+    for attempt in itertools.count():  # different labels may print alike
+        digest = hashlib.sha256(f"{type(label).__qualname__} {label!r} {attempt}".encode()).hexdigest()[:12]
+        if REGISTERED.setdefault(string := f"{SCALAR}{readable}{DIGEST}{digest}", label) is label:
+            break
+    return STRINGS.setdefault((type(label), label), string)
+
+
 def text_of(label: Any) -> str:
     """The text that stands for a label.   Errors: TypeError; ValueError, if it has a NUL, which ends texts in C."""
     if isinstance(label, Again):
@@ -137,28 +167,25 @@ def text_of(label: Any) -> str:
     if isinstance(label, str):
         if "\0" in label:
             raise ValueError(f"the name {label!r} has a NUL character: rename it")
-        return label
+        return label if label.isprintable() or label_of(label) is label else registered(label)
     if is_value(label):
-        return NUMBER + text_of_value(label)
-    if type(label).__name__ in ("Period", "Interval"):
-        return str(label)  # typed() makes them again
-    if not isinstance(label, tuple):
-        raise TypeError(f"column names must be strings, numbers or timestamps, not {label!r}: "
-                        "rename them with df.columns = df.columns.astype(str)")
-    if not all(isinstance(part, str) for part in label):
-        raise TypeError(f"the parts of a column's name must be strings, not {label!r}")
-    return PARTS + "".join(f"{TEXT}{len(part.encode())}:{part}" for part in label)
+        return SCALAR + text_of_value(label)
+    if isinstance(label, tuple) and label:
+        return TUPLE + "".join(f"k{len(part.encode())}:{part}" for part in map(text_of, label))
+    if not isinstance(label, Hashable) or hasattr(type(label), "compute"):
+        raise TypeError(f"column names must be strings or other hashable values, not {type(label).__name__}")
+    return registered(label)
 
 
 def levels_text(levels: Iterable[tuple[int, str | None]]) -> str:
     """The name of an index that has these levels: the number of the type of each, and what it is called."""
-    return PARTS + "".join(f"{chr(ord('a') + (kind & 0xff))}{f'+{kind >> 8}+' if kind >> 8 else ''}"
+    return TUPLE + "".join(f"{chr(ord('a') + (kind & 0xff))}{f'+{kind >> 8}+' if kind >> 8 else ''}"
                            f"{'' if name is None else len(name.encode())}:{name or ''}" for kind, name in levels)
 
 
 def encoded(label: Any) -> bytes | None:
     """A label as the library takes it. None: there is none."""
-    if type(label) is str and "\0" not in label:
+    if type(label) is str and label.isprintable():
         return label.encode()
     return None if label is None else text_of(label).encode()
 
@@ -169,21 +196,31 @@ def without_number(name: str) -> tuple[str, int | None]:
     return (known, int(number)) if mark and number.isdecimal() else (name, None)
 
 
+def split_parts(text: str) -> tuple[list[str], str]:
+    """The parts of a tuple with which `text` begins, and the rest."""
+    parts, left = [], text.encode()
+    while found := PART.match(left):
+        parts.append(left[found.end():][:int(found[1])].decode(errors="replace"))
+        left = left[found.end() + int(found[1]):]
+    return parts, left.decode(errors="replace")
+
+
 def label_of(name: str | None) -> Any:
-    """The opposite of text_of()."""
-    known, number = without_number(name or "")
+    """The opposite of text_of(). A name that no label gives, as a file may have it, is a string."""
+    if not name or name.isprintable():
+        return name
+    known, number = without_number(name)
     if number is not None:
         return numbered(label_of(known), number)
-    if not name or name[0] not in (PARTS, NUMBER):
-        return name
-    if name[0] == NUMBER:
+    if name[0] == TUPLE:
+        parts, rest = split_parts(name[1:])
+        return tuple(map(label_of, parts)) if parts and not rest else name
+    if name[0] != SCALAR or DIGEST in name:
+        return REGISTERED.get(name, name)
+    try:
         return value_of(name[1:])
-    parts, left = [], name[1:].encode()
-    while left:
-        length, _, left = left[1:].partition(b":")
-        parts.append(left[:int(length)].decode())
-        left = left[int(length):]
-    return tuple(parts)
+    except ValueError:
+        return name
 
 
 @functools.lru_cache(4096)
@@ -199,40 +236,21 @@ def index_of_strings(labels: tuple[str | None, ...]) -> pd.Index:
     return pd.Index(labels, dtype="str")
 
 
-def columns_of(labels: Sequence[Any]) -> pd.Index:
-    """pandas' columns for these labels."""
+def columns_of(labels: Sequence[Any], nlevels: int = 1) -> pd.Index:
+    """pandas' columns for these labels, with at least so many levels."""
     import pandas as pd
-    if set(map(type, labels)) == {str}:
+    if set(map(type, labels)) == {str} and nlevels < 2:
         return index_of_strings(tuple(labels)).copy(deep=True)
     labels = list(map(plain, labels))
     nparts = max((len(label) for label in labels if isinstance(label, tuple)), default=0)
-    if nparts:
+    if nparts or nlevels > 1:
+        nparts = max(nparts, nlevels)
         whole = [label if isinstance(label, tuple) else (label,) for label in labels]
-        return pd.MultiIndex.from_tuples([label + ("",) * (nparts - len(label)) for label in whole])
-    if not any(map(is_value, labels)):
+        return pd.MultiIndex.from_tuples([label + ("",) * (nparts - len(label)) for label in whole], names=[None] * nparts)
+    if all(isinstance(label, str) for label in labels):
         return index_of_strings(tuple(labels)).copy(deep=True)  # programs write to `columns.values`
-    are_places = labels == list(range(len(labels))) and not any(isinstance(label, bool) for label in labels)
-    return pd.RangeIndex(len(labels)) if are_places else pd.Index(labels)
-
-
-def typed(columns: pd.Index, of: Any) -> pd.Index:
-    """Columns that were made of values of the type `of`, as pandas has them. Other ones stay as they are."""
-    import pandas as pd
-    if isinstance(of, pd.CategoricalDtype):
-        if isinstance(of.categories.dtype, (pd.PeriodDtype, pd.IntervalDtype)):
-            places = of.categories.map(str).get_indexer(columns)
-            if not all((places >= 0) | columns.isna()):
-                return columns
-            return pd.CategoricalIndex(pd.Categorical.from_codes(places, dtype=of))
-        are_values = columns.isin(of.categories) | columns.isna()
-        return pd.CategoricalIndex(columns, dtype=of) if are_values.all() else columns
-    try:
-        if of.kind in "mM":  # the text of a label lacks only the unit, and a new label may need a finer one
-            with_unit = columns.as_unit(pd.Index([], of).unit) if columns.dtype.kind == of.kind else columns
-            return with_unit if list(with_unit) == list(columns) else columns
-        return columns.astype(of)
-    except (TypeError, ValueError):  # somebody has renamed them
-        return columns
+    are_places = all(type(label) is int and label == i for i, label in enumerate(labels))
+    return pd.RangeIndex(len(labels)) if are_places else pd.Index(labels, tupleize_cols=False)
 
 
 def unnamed(index: Any) -> Any:
@@ -246,11 +264,19 @@ def level_values(index: Any) -> list[Any]:
     return [levels.get_level_values(i).rename(name) for i, name in enumerate(index.names)]
 
 
-def listed(labels: Any) -> list[Any]:
-    """One label, or several of them, as a list. None: an empty one."""
+def listed(labels: Any, rows: Any = None) -> list[Any]:
+    """One label, or several of them, as a list. None: an empty one. A tuple is one label if a column of lazy `rows` has it."""
     if labels is None:
         return []
-    return [labels] if isinstance(labels, str) or not isinstance(labels, Iterable) else list(labels)
+    if isinstance(labels, (tuple, frozenset)) and rows is not None and called(labels, rows._names()):
+        return [labels]
+    return [labels] if isinstance(labels, (str, bytes)) or not isinstance(labels, Iterable) else list(labels)
+
+
+def below(key: Any, known: Iterable[Any]) -> dict[Any, tuple]:
+    """The tuples among the labels that begin with `key`, each with its other parts."""
+    first = key if isinstance(key, tuple) else (key,)
+    return {one: one[len(first):] for one in known if isinstance(one, tuple) and one[:len(first)] == first}
 
 
 def meant(label: Any, known: Container[Any]) -> Any:
@@ -261,12 +287,10 @@ def meant(label: Any, known: Container[Any]) -> Any:
 
 def shown(text: str) -> str:
     """A text of the library with the labels in it as people read them."""
-    text = re.sub(f"{AGAIN}([0-9]+)", lambda found: f" ({int(found[1]) + 1} of several)", text)
-    before, mark, after = text.replace(NUMBER, "").partition(PARTS)
+    before, mark, after = text.partition(TUPLE)
+    before = re.sub(f"{AGAIN}([0-9]+)", lambda found: f" ({int(found[1]) + 1} of several)", before)
+    before = re.sub(f"{SCALAR}|{DIGEST}[0-9a-f]*", "", before)
     if not mark:
         return before
-    parts, left = [], after.encode()
-    while found := re.match(rb"[a-z]([0-9]+):", left):
-        parts.append(left[found.end():][:int(found[1])].decode(errors="replace"))
-        left = left[found.end() + int(found[1]):]
-    return f"{before}({', '.join(parts)}){shown(left.decode(errors='replace'))}"
+    parts, rest = split_parts(after)
+    return f"{before}({', '.join(map(shown, parts))}){shown(rest)}"

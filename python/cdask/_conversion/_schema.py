@@ -8,7 +8,7 @@ from typing import Any
 from .. import _abi, _context
 from .._binding._errors import call
 from .._binding._lifetime import Handle, Lazy
-from . import _arrow, _values
+from . import _arrow, _axes, _labels, _values
 
 
 def frame_description(frame: Any) -> dict[str, Any]:
@@ -21,6 +21,8 @@ def description_of(lazy: Any) -> tuple[dict[str, Any], Any]:
     """The library's description of a collection, and its divisions as a pandas.Series or None."""
     described, divisions = frame_description(lazy._frame), _abi.table_p()
     call(_abi.dk_frame_divisions, lazy._frame, ctypes.byref(divisions))
+    if labels := _axes.registered_labels(lazy._frame):
+        described["labels"] = labels
     try:
         return described, _arrow.pandas(divisions) if divisions else None
     finally:
@@ -29,7 +31,9 @@ def description_of(lazy: Any) -> tuple[dict[str, Any], Any]:
 
 def frame_of(description: dict[str, Any], divisions: Any, partitions: Sequence[Any]) -> Any:
     """The dk_frame with these partitions, which are borrowed values."""
-    told = _values.plain(description)
+    for string, label in description.get("labels", {}).items():
+        _labels.register(string, label)
+    told = _values.plain({**description, "labels": None})
     bounds = None if divisions is None else _arrow.table(divisions)
     try:
         return _abi.dk_adopt(_context.current(), told, bounds, (_abi.dk_value * len(partitions))(*partitions), len(partitions))
@@ -39,7 +43,7 @@ def frame_of(description: dict[str, Any], divisions: Any, partitions: Sequence[A
 
 
 class Schema:
-    """Can be pickled. It includes what Python knows beyond the library, such as the name of the columns' axis."""
+    """Can be pickled. It includes what Python knows beyond the library."""
 
     def __init__(self, lazy: Any, has_divisions: bool = True) -> None:
         self.description, divisions = description_of(lazy)

@@ -9,7 +9,7 @@ import pyarrow as pa
 
 from .. import _abi, _compute
 from .._computing import _replay
-from .._conversion import _arrow, _carried, _labels, _logical, _words
+from .._conversion import _arrow, _axes, _carried, _labels, _logical, _words
 from .._support import _absent, _shown
 from .._binding._ignored import warn_of_unused
 from .._support._pandas_versions import IS_PANDAS_2, is_str
@@ -69,7 +69,6 @@ from ._operations._transformed import Transformed
 from ._scalars import Scalar
 from ._statistics import FrameStatistics, SeriesStatistics
 from ._types._arrow_backed import with_marks_of
-from ._types._carried_labels import with_freq
 from ._types._nullable import arrow_of, restoring
 from ._windows._time_series import TimeSeries
 
@@ -141,11 +140,11 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         tell_of_strings(self, value.index)
         if isinstance(value.index, pd.CategoricalIndex) and getattr(self, "_has_bins", False):
             value = value.set_axis(pd.IntervalIndex(value.index, name=value.index.name))
-        return with_freq(value, self._freq) if hasattr(self, "_freq") else value
+        return _axes.with_frequency(value, self._frame)
 
     def _like(self, frame):
         made = super()._like(frame)
-        for name in ("_freq", "_has_bins"):
+        for name in ("_has_bins",):
             if hasattr(self, name):
                 setattr(made, name, getattr(self, name))
         return made
@@ -201,7 +200,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         with Told():
             table = _compute.head(self._frame, n, npartitions, **options)
             try:
-                return (DataFrame if isinstance(self, DataFrame) else Rows)._finish(self, _arrow.pandas(table))
+                return Rows._finish(self, _arrow.pandas(table))
             finally:
                 _abi.dk_table_unref(table)
 
@@ -292,9 +291,9 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
 class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, SeriesStatistics, DistinctValues, SeriesBase, Rows):
     """A lazy column. Its operators, comparisons and reductions work like pandas'."""
 
-    # As of DataFrame; whether the labels are intervals, which tables have as categories; which texts it was cut of, and how, if it
+    # Whether the labels are intervals, which tables have as categories; which texts it was cut of, and how, if it
     # has lists of their parts.
-    __slots__ = ("_freq", "_step", "_has_bins", "_cut")
+    __slots__ = ("_has_bins", "_cut")
     _partition_type, _accessors = pd.Series, {"cat", "dt", "str"}  # what partitions are computed to; attributes with methods
 
     @property
@@ -380,7 +379,7 @@ class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, Serie
         return [name for name in super().__dir__() if known.get(name, True)]
 
     def __getattr__(self, name):
-        if name in Series.__slots__:  # as for a DataFrame
+        if name in Series.__slots__:  # each operation asks for these, and a helpful message takes long
             raise AttributeError(name)
         if name in ("list", "struct"):  # a property that has refused the type
             return getattr(Series, name).fget(self)
@@ -498,30 +497,11 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                 ParquetWriting, OrcWriting, TableWriting, _outputs.Records, FrameBase, Rows):
     """A lazy table. Select columns with ``[]`` or as attributes. Operators and reductions work as in pandas."""
 
-    # How far the times of the index are from each other, if that is known, for results;
-    # the same for the index, with the handle that it is true of; what the list of columns is called, if it is; of which
-    # type the names are, if they were values.
-    __slots__ = ("_freq", "_step", "_axis", "_axis_type")
+    __slots__ = ()
     _partition_type, _accessors = pd.DataFrame, set()
 
-    def _with_name_of_columns(self, axis):
-        """These columns, whose list has a name; None: it has none."""
-        made = self.copy()
-        made._axis = axis
-        return made
-
     def _like(self, frame):
-        made = DataFrame(frame)
-        for name in ("_axis", "_axis_type", "_freq"):
-            if hasattr(self, name):
-                setattr(made, name, getattr(self, name))
-        return made
-
-    def _finish(self, value):
-        found = super()._finish(value)
-        if getattr(self, "_axis_type", None) is not None:
-            found = found.set_axis(self.columns, axis=1)
-        return found.rename_axis(columns=self._axis) if getattr(self, "_axis", None) is not None else found
+        return DataFrame(frame)
 
     boxplot = method_of("boxplot", 0)
 
@@ -547,16 +527,16 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
     @property
     def columns(self):
         """The column names, as a pandas.Index. Assign a list to rename the columns."""
-        columns, axis, of = _labels.columns_of(self._names()), getattr(self, "_axis", None), getattr(self, "_axis_type", None)
-        columns = columns if of is None else _labels.typed(columns, of)
-        return columns if axis is None else columns.rename(axis)
+        return _axes.columns_of(self._frame, self._names())
 
     @columns.setter
     def columns(self, names):
+        axis = names if isinstance(names, pd.Index) else None
         names, count = list(names), len(self._names())
         if len(names) != count:
             raise ValueError(f"Length mismatch: Expected axis has {count} elements, new values have {len(names)} elements")
-        self._handle = self._renamed(names)._handle
+        made = self._renamed(names)
+        self._handle = (made if axis is None else _axes.with_columns_like(made, axis))._handle
 
     @property
     def dtypes(self):
@@ -592,8 +572,6 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         return pd.DataFrame(dict(enumerate(columns)), index).set_axis(self.columns, axis=1)
 
     def __getattr__(self, name):
-        if name in DataFrame.__slots__:  # each operation asks for these, and a helpful message takes long
-            raise AttributeError(name)
         if name in (own := ATTRIBUTES.get(id(self), (None, ()))[1]):
             return own[name]
         if not name.startswith("__") and not hasattr(type(self), name):  # merge(indicator=True) makes a column "_merge"
@@ -610,17 +588,17 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         return sorted({*super().__dir__(), *(name for name in self._names() if isinstance(name, str) and name.isidentifier())})
 
     def __getitem__(self, key):
-        if isinstance(key, (str, tuple)) or _labels.is_value(key):
+        if _labels.is_label(key):
             try:
-                return Series(_abi.dk_col(self._frame, _labels.encoded(key)))
+                return Series(_abi.dk_col(self._frame, _labels.encoded(key) or _labels.text_of(key).encode()))
             except KeyError:
                 if same := _labels.called(key, self._names()):
                     return self[same] if len(same) > 1 else self[same[0]].rename(key)
-                parts = {name: name[1:] for name in self._names() if isinstance(name, tuple) and name[0] == key}
+                parts = _labels.below(key, self._names())
                 if not parts:
                     raise
-            found = self[list(parts)]
-            return found._renamed([name[0] if len(name) == 1 else name for name in parts.values()])
+            found = self[list(parts)]._renamed([name[0] if len(name) == 1 else name for name in parts.values()])
+            return _axes.with_names(found, self.columns.names[-found.columns.nlevels:])
         if isinstance(key, _outputs.Array):
             key = key.beside(self.index.to_series())
         if isinstance(key, Series):
@@ -654,17 +632,15 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
             made = self._like(_abi.dk_select(self._frame, label_list(labels)))
         except KeyError:
             names = self._names()
-            found = [one for label in labels for one in _labels.called(label, names) or [label]]
-            if len(found) == len(labels):
+            found = [one for label in labels for one in _labels.called(label, names) or _labels.below(label, names) or [label]]
+            if found == list(labels):
                 raise
             return self._selected(found)
         if not len(labels) and self.columns.dtype == "int64":
-            made._axis_type = self.columns.dtype
+            return _axes.with_property(made, _axes.DTYPE, self.columns.dtype)
         if len(set(labels)) == len(labels) and not any(isinstance(label, _labels.Again) for label in labels):
             return made
-        chosen = self.copy()
-        chosen._handle = side_by_side([self[label] for label in labels], labels)._handle
-        return chosen
+        return _axes.with_axis_of(side_by_side([self[label] for label in labels], labels), self)
 
     def __setitem__(self, name, value):
         """Changes this object into a dataframe with the new column, or with the value where a condition holds. Other objects
@@ -678,7 +654,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                 raise ValueError("Columns must be same length as key")
             self._handle = self._assigned(dict(zip(name, values)))._handle
             return
-        if not isinstance(name, str) and not _labels.is_value(name):
+        if not _labels.is_label(name):
             raise NotImplementedError("df[...] = value takes column names or a condition: use df = df.mask(condition, value) to "
                                       "change rows, or assign() to set several columns")
         self._handle = self._assigned({name: value})._handle
@@ -745,12 +721,12 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
             value = placed(made, value, name) if is_for_rows(value) else of_all_rows(value)
             before = made
             try:
-                made = made._like(_abi.dk_assign(made._frame, _labels.encoded(name), value._frame))
+                made = made._like(_abi.dk_assign(made._frame, _labels.text_of(name).encode(), value._frame))
             except ValueError:  # it has other rows
                 if not isinstance(value, Series):
                     raise
                 value = matched(self, value)
-                made = made._like(_abi.dk_assign(made._frame, _labels.encoded(name), value._frame))
+                made = made._like(_abi.dk_assign(made._frame, _labels.text_of(name).encode(), value._frame))
             if _abi.dk_frame_ncolumns(made._frame) > _abi.dk_frame_ncolumns(before._frame) and before._has_several(name):
                 made = before._assigned(dict.fromkeys(_labels.called(name, before._names()), value))
         return made

@@ -10,7 +10,7 @@ import pandas as pd
 
 from .. import _abi
 from .._binding._ignored import warn_of_unused
-from .._conversion import _carried, _labels
+from .._conversion import _axes, _carried, _labels
 from .._support import _absent
 from ._expression._collections import Collection
 from ._expression._index_levels import level_called, levels_of
@@ -112,8 +112,8 @@ class Index(Series):
     attributes, as in pandas: ``df.index.year``.
     """
 
-    # How far times are from each other, if that is known; whose labels they are; the bounds of the values after map().
-    __slots__ = ("_distance", "_owner", "_mapped_divisions")
+    # Whose labels they are; the bounds of the values after map().
+    __slots__ = ("_owner", "_mapped_divisions")
     _partition_type, _accessors = pd.Index, {"cat", "dt", "str"}
 
     @property
@@ -414,7 +414,7 @@ class Index(Series):
         TypeError
             The index has no timestamps, or has no frequency and `freq` is missing.
         """
-        freq = getattr(self, "_distance", None) if freq is None else freq
+        freq = _axes.property_of(self._frame, _axes.FREQUENCY) if freq is None else freq
         if freq is None and not isinstance(self.dtype, pd.PeriodDtype):
             if self.dtype.kind not in "mM":
                 return super().shift(periods)

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
-from .._conversion import _arrow, _carried, _labels, _logical
+from .._conversion import _arrow, _axes, _carried, _labels, _logical
 from .._support._absent import missing
 from .._support._pandas_versions import is_str
 from ..delayed import delayed
@@ -193,7 +193,7 @@ class Row(RowBase, Foreign, Operators):
     pandas.Series, such as `sum()` and `sort_values()`, return delayed objects.
     """
 
-    __slots__ = ("_axis",)  # what the list of columns is called, if it is
+    __slots__ = ()
     __pandas_priority__ = 5000  # as that of a lazy dataframe
 
     @property
@@ -207,7 +207,7 @@ class Row(RowBase, Foreign, Operators):
     @property
     def index(self):
         """The index, which holds the column names of the reduced dataframe."""
-        return _labels.columns_of(self._names())
+        return _axes.columns_of(self._frame, self._names())
 
     @property
     def divisions(self):
@@ -218,7 +218,7 @@ class Row(RowBase, Foreign, Operators):
             return None, None
 
     def _finish(self, table):
-        return self._received(table).rename_axis(getattr(self, "_axis", None))
+        return self._received(table)
 
     def __getattr__(self, name):
         if not name.startswith("_") and name in self._names() and not hasattr(pd.Series, name):

@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 
 from .._binding._ignored import warn_of_unused
+from .._conversion import _axes
 from ._calls._same_rows import side_by_side
 from ._expression._collections import Collection
 from ._expression._kinds import constructs
@@ -94,7 +95,7 @@ def related(rows: Any, is_corr: bool, min_periods: int | None, ddof: int = 1) ->
     found = rows.map_partitions(pairs).repartition(npartitions=1)
     example = matrix_of(pairs(rows._example()), names, is_corr, 1)
     made = found.map_partitions(matrix_of, names, is_corr, min_periods or 1, ddof, meta=example)
-    return made if names.name is None else made._with_name_of_columns(names.name)
+    return _axes.with_axis_of(made, rows)
 
 
 def second_of_first(matrix: pd.DataFrame) -> pd.Series:
@@ -384,7 +385,7 @@ class FrameStatistics(Statistics):
         if method != "pearson":
             axis = rows.columns.name
             made = with_all_rows(rank_correlations, gathered("corr", rows), method, min_periods or 1, axis)
-            return made if axis is None else made._with_name_of_columns(axis)
+            return _axes.with_axis_of(made, rows)
         return related(rows, True, min_periods)
 
     def cov(self, min_periods: int | None = None, numeric_only: bool = False, split_every: Any = False) -> Any:

@@ -66,32 +66,28 @@ static dk_status print_label(struct arena *arena, const struct view *view, int64
 }
 
 /* Labels of several levels, "(1, a)". */
-static dk_status print_levels(struct arena *arena, const dk_table *table,
-                              const struct level *levels, int32_t nlevels, struct text *text)
+static dk_status print_levels(struct arena *arena, const dk_table *table, struct text *text)
 {
-    struct column *columns[ROW_KEY_MAX];
-    dk_status status = levels_columns(table, levels, nlevels, columns, NULL);
+    dk_table *flat = NULL;
+    dk_status status = levels_spread(table, NULL, true, &flat, NULL);
     for (int64_t row = 0; row < count_items(table->nrows) && status == DK_OK; row++) {
         text_puts(text, row ? ", (" : "(");
-        for (int32_t i = 0; i < nlevels && status == DK_OK; i++) {
+        for (int32_t i = 0; i < table->index_fields.nlevels && status == DK_OK; i++) {
             text_puts(text, i ? ", " : "");
-            status = print_label(arena, &columns[i]->view, row, text);
+            status = print_label(arena, &flat->columns[i]->view, row, text);
         }
         text_putc(text, ')');
     }
-    for (int32_t i = 0; i < nlevels; i++)
-        column_unref(columns[i]);
+    dk_table_unref(flat);
     print_list_end(table->nrows, text);
     return status;
 }
 
 static dk_status print_labels(struct arena *arena, const dk_table *table, struct text *text)
 {
-    struct level levels[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(table->index_name, levels);
     text_puts(text, "Index: [");
-    if (nlevels)
-        return print_levels(arena, table, levels, nlevels, text);
+    if (table->index_fields.nlevels)
+        return print_levels(arena, table, text);
     for (int64_t row = 0; row < count_items(table->nrows); row++) {
         if (row)
             text_puts(text, ", ");

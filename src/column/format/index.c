@@ -40,7 +40,7 @@ static dk_status format_level(struct arena *arena, const struct level *level,
     cells_trim_front(out);
     if (!with_name)
         return DK_OK;
-    DK_TRY(format_text(arena, level->name ? level->name : "", level->nbytes, &name));
+    DK_TRY(format_name(arena, level->name, &name));
     cells_insert(out, 0, name);
     return DK_OK;
 }
@@ -89,44 +89,42 @@ static dk_status join_levels(struct arena *arena, const struct cells *levels, in
 }
 
 static dk_status format_levels(struct arena *arena, const dk_table *table,
-                               const struct level *levels, int32_t nlevels,
                                const struct print_rows *rows, bool with_name, struct cells *out)
 {
-    struct column *columns[ROW_KEY_MAX];
-    struct cells cells[ROW_KEY_MAX] = {{0}};
-    DK_TRY(levels_columns(table, levels, nlevels, columns, NULL));
+    const struct level *levels = table->index_fields.levels;
+    int32_t nlevels = table->index_fields.nlevels;
+    dk_table *flat = NULL;
+    struct cells *cells = arena_calloc(arena, (size_t)nlevels * sizeof(*cells));
+    if (!cells)
+        return DK_ENOMEM;
+    DK_TRY(levels_spread(table, NULL, true, &flat, NULL));
     dk_status status = DK_OK;
     for (int32_t i = 0; i < nlevels && status == DK_OK; i++)
-        status = format_level(arena, &levels[i], columns[i], rows, with_name, &cells[i]);
+        status = format_level(arena, &levels[i], flat->columns[i], rows, with_name, &cells[i]);
     for (int32_t i = 0; i < nlevels && status == DK_OK && !table->is_series; i++)
         status = cells_fix_width(&cells[i], arena, JUSTIFY_LEFT, 0, NULL);
     if (status == DK_OK) {
         sparsify(cells, nlevels, with_name);
         status = join_levels(arena, cells, nlevels, table->is_series ? 2 : 1, out);
     }
-    for (int32_t i = 0; i < nlevels; i++)
-        column_unref(columns[i]);
+    dk_table_unref(flat);
     return status;
 }
 
 bool format_has_index_name(const dk_table *table)
 {
-    struct level levels[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(table->index_name, levels);
-    for (int32_t i = 0; i < nlevels; i++)
-        if (levels[i].name)
+    for (int32_t i = 0; i < table->index_fields.nlevels; i++)
+        if (table->index_fields.levels[i].name)
             return true;
-    return !nlevels && table->index_name;
+    return table->index_fields.name != NULL;
 }
 
 dk_status format_index(struct arena *arena, const dk_table *table, const struct print_rows *rows,
                        bool with_name, struct cells *out)
 {
     const struct column *index = table->index;
-    struct level levels[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(table->index_name, levels);
-    if (nlevels)
-        return format_levels(arena, table, levels, nlevels, rows, with_name, out);
+    if (table->index_fields.nlevels)
+        return format_levels(arena, table, rows, with_name, out);
     if (index) {
         DK_TRY(format_values(arena, &index->view, rows, label_justify(&index->view), out));
         cells_trim_front(out);
@@ -134,7 +132,7 @@ dk_status format_index(struct arena *arena, const dk_table *table, const struct 
         DK_TRY(number_rows(arena, rows, out));
     }
     struct cell name;
-    DK_TRY(format_name(arena, table->index_name, &name));
+    DK_TRY(format_name(arena, table->index_fields.name, &name));
     if (with_name)
         cells_insert(out, 0, name);
     return DK_OK;

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "column/kernels/cast/category.h"
-#include "column/levels.h"
+#include "column/types/label.h"
 
 const char *format_dtype(const struct view *view)
 {
@@ -74,8 +74,8 @@ dk_status format_text(struct arena *arena, const char *bytes, size_t nbytes, str
 
 dk_status format_name(struct arena *arena, const char *name, struct cell *out)
 {
-    char room[LEVELS_SHOWN_MAX];
-    const char *shown = levels_shown(name, room);
+    char room[LABEL_SHOWN_MAX];
+    const char *shown = label_shown(name, room);
     if (shown == room)
         return format_copy(arena, room, strlen(room), out);
     return format_text(arena, name ? name : "", name ? strlen(name) : 0, out);

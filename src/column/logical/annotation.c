@@ -53,9 +53,9 @@ dk_status column_annotate(struct column **column, dk_type type)
 /* A table that nobody else has, so that its columns can be replaced. */
 static dk_status copy_table(const dk_table *table, dk_table **out)
 {
-    return table_new(table->memory, table->nrows, table->ncolumns,
-                     (const char *const *)table->names, table->columns, table->index_name,
-                     table->index, table->is_series, out);
+    return table_new_indexed(table->memory, table->nrows, table->ncolumns,
+                             (const char *const *)table->names, table->columns, table->index_fields,
+                             table->index, table->is_series, out);
 }
 
 static dk_status hand_over(dk_table *table, dk_status status, dk_table **out)

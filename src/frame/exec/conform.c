@@ -9,7 +9,6 @@
 #include "base/error.h"
 #include "column/as_strings.h"
 #include "column/kernels/elementwise/elementwise.h"
-#include "column/levels.h"
 #include "column/logical/annotation.h"
 #include "column/nested/annotation.h"
 #include "column/nested/values.h"
@@ -121,9 +120,9 @@ static bool is_nested_pair(const struct column *meta, const struct column *given
 /* Row keys do not show the scale or the unit of their parts. */
 static dk_status check_levels(const dk_table *meta, const dk_table *given, dk_error *err)
 {
-    struct level wanted[ROW_KEY_MAX], found[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(meta->index_name, wanted);
-    if (!given->nrows || levels_read(given->index_name, found) != nlevels)
+    const struct level *wanted = meta->index_fields.levels, *found = given->index_fields.levels;
+    int32_t nlevels = meta->index_fields.nlevels;
+    if (!given->nrows || given->index_fields.nlevels != nlevels)
         return DK_OK;
     for (int32_t i = 0; i < nlevels; i++)
         if (decimal_scale(found[i].type) != decimal_scale(wanted[i].type) ||
@@ -185,7 +184,7 @@ static dk_status conform_index(const dk_table *meta, const dk_table *partition,
     struct column *labels = table_index_column(given);
     if (!labels)
         return error_nomem(err);
-    dk_status status = conform_column(given->memory, "the index", meta->index_name, labels,
+    dk_status status = conform_column(given->memory, "the index", meta->index_fields.name, labels,
                                       promised_index_type(meta, partition), out, err);
     column_unref(labels);
     return status;
@@ -233,8 +232,9 @@ static dk_status conform_into(const dk_table *meta, const dk_table *partition,
     struct column *index = NULL;
     dk_status status = conform_index(meta, partition, given, &index, err);
     if (status == DK_OK &&
-        table_new(given->memory, given->nrows, meta->ncolumns, (const char *const *)meta->names,
-                  columns, meta->index_name, index, meta->is_series, out) != DK_OK)
+        table_new_indexed(given->memory, given->nrows, meta->ncolumns,
+                          (const char *const *)meta->names, columns, meta->index_fields, index,
+                          meta->is_series, out) != DK_OK)
         status = error_nomem(err);
     column_unref(index);
     return status;

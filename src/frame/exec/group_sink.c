@@ -68,7 +68,12 @@ dk_status pass_groups_table(const struct program *program, const struct sink *si
         return error_nomem(err);
     for (size_t i = 0; i < sink->specs.count; i++)
         names[i] = "";
-    dk_status status = groups_result(groups, names, sink->grouped->index_name, false, out, err);
+    dk_table *unnamed = NULL;
+    dk_status status = groups_result(groups, names, NULL, false, &unnamed, err);
+    if (status == DK_OK &&
+        table_relabel(unnamed, 0, sink->grouped->index_fields, unnamed->index, out) != DK_OK)
+        status = error_nomem(err);
+    dk_table_unref(unnamed);
     memory_free(program->memory, names, nbytes);
     return status;
 }

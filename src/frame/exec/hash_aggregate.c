@@ -350,7 +350,7 @@ static dk_status add_keys(const struct batch *batch, dk_table *aggregates, dk_ta
     if (grouped->aggregation.is_unordered && batch->keys.count > 1)
         return table_prepend(aggregates, batch->columns, batch->keys.count, out);
     DK_TRY(make_index(batch, &index));
-    dk_status status = table_relabel(aggregates, 0, grouped->index_name, index, &indexed);
+    dk_status status = table_relabel(aggregates, 0, grouped->index_fields, index, &indexed);
     column_unref(index);
     DK_TRY(status);
     if (grouped->aggregation.is_unordered) {

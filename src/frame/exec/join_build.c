@@ -74,7 +74,7 @@ static dk_status pack_side(const struct build_side *side, int32_t first_column, 
     struct column *parts[] = {side->table.directory, side->table.starts, side->table.rows};
     dk_table *tables[BUILD_SIDE_TABLES] = {NULL};
     dk_value items[BUILD_SIDE_TABLES];
-    dk_status status = table_relabel(side->rows, first_column, NULL,
+    dk_status status = table_relabel(side->rows, first_column, INDEX_UNNAMED,
                                      keeps_index ? side->rows->index : NULL, &tables[0]);
     for (size_t i = 1; i < BUILD_SIDE_TABLES && status == DK_OK; i++) {
         struct column **part = &parts[i - 1];

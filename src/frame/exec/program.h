@@ -61,7 +61,7 @@ struct sink {
     struct vector registers; /* int32_t: the columns collected, or the values aggregated */
     /* collected rows */
     struct vector names; /* const char * */
-    const char *index_name;
+    struct index_fields index_fields;
     int32_t index; /* register, NO_REGISTER: the rows are numbered */
     bool is_series;
     /* groups */

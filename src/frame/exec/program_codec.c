@@ -1,6 +1,7 @@
 /* Programs on their way to another process: what running asks for, without the expressions that it
  * was compiled from. */
 #include "column/table_codec.h"
+#include "column/types/index_codec.h"
 #include "frame/exec/program.h"
 #include "graph/value.h"
 #include "column/nullable.h"
@@ -64,7 +65,7 @@ static void put_sink(struct writer *out, const struct sink *sink)
     const char *const *names = sink->names.data;
     const struct agg_spec *specs = sink->specs.data;
     writer_u8(out, sink->grouped != NULL);
-    writer_text(out, sink->grouped ? sink->grouped->index_name : sink->index_name);
+    index_fields_write(out, sink->grouped ? sink->grouped->index_fields : sink->index_fields);
     if (sink->grouped)
         put_aggregation(out, &sink->grouped->aggregation);
     writer_u32(out, (uint32_t)sink->domain);
@@ -273,12 +274,12 @@ static dk_status get_domains(struct reader *reader)
     return DK_OK;
 }
 
-static dk_status get_grouped(struct reader *reader, struct sink *sink, const char *index_name)
+static dk_status get_grouped(struct reader *reader, struct sink *sink)
 {
     struct rowset *grouped = arena_calloc(&reader->program->arena, sizeof(*grouped));
     if (!grouped)
         return nomem(reader);
-    grouped->index_name = index_name;
+    grouped->index_fields = sink->index_fields;
     cursor_take(&reader->cursor, &grouped->aggregation.limit, sizeof(grouped->aggregation.limit));
     grouped->aggregation.is_unordered = cursor_u8(&reader->cursor);
     grouped->aggregation.descends = cursor_u8(&reader->cursor);
@@ -322,10 +323,10 @@ static dk_status get_sink(struct reader *reader, struct sink *sink)
     const char *index_name = NULL;
     bool is_grouped = cursor_u8(&reader->cursor);
     DK_TRY(get_name(reader, &index_name));
+    if (index_fields_decode(&reader->program->arena, index_name, &sink->index_fields) != DK_OK)
+        return nomem(reader);
     if (is_grouped)
-        DK_TRY(get_grouped(reader, sink, index_name));
-    else
-        sink->index_name = index_name;
+        DK_TRY(get_grouped(reader, sink));
     sink->domain = get_int(reader);
     sink->index = get_int(reader);
     sink->key = get_int(reader);

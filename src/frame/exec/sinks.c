@@ -191,9 +191,9 @@ static dk_status freeze_into(struct kept *kept, struct column **columns, dk_tabl
     for (size_t i = 0; i < count; i++)
         DK_TRY(freeze_column(kept, i, &columns[i]));
     struct column *index = sink->index == NO_REGISTER ? NULL : columns[count - 1];
-    return table_new(kept->program->memory, kept->nrows - kept->ngiven,
-                     (int32_t)sink->registers.count, sink->names.data, columns, sink->index_name,
-                     index, sink->is_series, out);
+    return table_new_indexed(kept->program->memory, kept->nrows - kept->ngiven,
+                             (int32_t)sink->registers.count, sink->names.data, columns,
+                             sink->index_fields, index, sink->is_series, out);
 }
 
 static dk_status collection_table(struct kept *kept, dk_value *out, dk_error *err)

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/near_name.h"
-#include "column/levels.h"
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/unset.h"
@@ -12,20 +12,20 @@
 static dk_frame column_missing(dk_frame frame, const char *name)
 {
     const struct dk_expression *expression = frame.expression;
-    char list[512] = "", room[LEVELS_SHOWN_MAX], advice[NEAR_NAME_NBYTES];
+    char list[512] = "", room[LABEL_SHOWN_MAX], advice[NEAR_NAME_NBYTES];
     size_t length = 0;
     const char *near = near_name_find(name, expression->names, (size_t)expression->ncolumns);
     if (near)
         return frame_fail(frame.dk, DK_ECOLUMN, "no column '%s'%s", name,
-                          near_name_advice(levels_shown(near, room), advice));
+                          near_name_advice(label_shown(near, room), advice));
     for (int32_t i = 0; i < expression->ncolumns && length < sizeof(list); i++) {
-        const char *known = expression->names[i] ? levels_shown(expression->names[i], room) : "";
+        const char *known = expression->names[i] ? label_shown(expression->names[i], room) : "";
         int written =
             snprintf(list + length, sizeof(list) - length, "%s'%s'", i ? ", " : "", known);
         length += (size_t)written;
     }
     return frame_fail(frame.dk, DK_ECOLUMN, "no column '%s': use any of [%s]",
-                      levels_shown(name, room), list);
+                      label_shown(name, room), list);
 }
 
 int32_t column_find(dk_frame frame, const char *name)
@@ -38,18 +38,13 @@ int32_t column_find(dk_frame frame, const char *name)
     return -1;
 }
 
-static const char *without_mark(const char *name)
-{
-    return name + (*name == NAME_IS_NUMBER);
-}
-
 int32_t column_meant(dk_frame frame, const char *name)
 {
     const struct dk_expression *expression = frame.expression;
     int32_t at = column_find(frame, name);
     for (int32_t i = 0; at < 0 && i < expression->ncolumns; i++) {
         const char *known = expression->names[i];
-        if (known && strcmp(without_mark(known), without_mark(name)) == 0)
+        if (known && label_reads_as(known, name))
             at = i;
     }
     return at;
@@ -66,7 +61,7 @@ static dk_frame part_of(dk_frame whole, int32_t ncolumns, const char *const *nam
         .names = names,
         .columns = columns,
         .key = whole.expression->key,
-        .key_name = whole.expression->key_name,
+        .key_fields = whole.expression->key_fields,
         .one_column = one_column,
         .bins = whole.expression->bins,
         .times = whole.expression->times,
@@ -89,7 +84,8 @@ dk_frame pick_column(dk_frame frame, const char *name)
     int32_t i = column_meant(frame, name);
     if (i < 0)
         return column_missing(frame, name);
-    name = expression->names[i];
+    if (label_is_tuple(name) == label_is_tuple(expression->names[i]))
+        name = expression->names[i];
     if (!is_groupby) {
         return frame_series(frame.dk, expression->rows, name, expression->columns[i]);
     }
@@ -100,7 +96,7 @@ dk_frame dk_col(dk_frame frame, const char *name)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(pick_column(frame, name));
+    return hand_out_from(&frame, 1, pick_column(frame, name));
 }
 
 static dk_frame select_into(dk_frame frame, dk_names names, struct columns *chosen)
@@ -154,7 +150,7 @@ dk_frame dk_select(dk_frame frame, dk_names names)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(pick_columns(frame, names));
+    return hand_out_from(&frame, 1, pick_columns(frame, names));
 }
 
 static dk_frame rename_series(dk_frame series, const char *name)
@@ -172,7 +168,7 @@ dk_frame dk_rename(dk_frame series, const char *name)
 {
     NEED_FRAMES(series);
     building_begin(series.dk);
-    return hand_out(rename_series(series, name));
+    return hand_out_from(&series, 1, rename_series(series, name));
 }
 
 /* ---- columns of a frame under construction ---- */
@@ -198,7 +194,7 @@ dk_frame index_series(dk_frame frame)
         return frame;
     if (expression->shape != SHAPE_FRAME && expression->shape != SHAPE_SERIES)
         return frame_fail(frame.dk, DK_EINVAL, "index: only frames and series have one");
-    return frame_series(frame.dk, expression->rows, expression->rows->index_name,
+    return frame_of_key(frame.dk, expression->rows, expression->rows->index_fields,
                         index_column(frame.dk->expressions, expression->rows));
 }
 
@@ -206,5 +202,5 @@ dk_frame dk_index(dk_frame frame)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(index_series(frame));
+    return hand_out_from(&frame, 1, index_series(frame));
 }

@@ -14,7 +14,11 @@ dk_frame dk_call(const char *function, const dk_frame *inputs, size_t ninputs)
     NEED_LIST(inputs, ninputs);
     function = function ? function : ""; /* which there is none of */
     building_begin(inputs[0].dk);
-    return hand_out(call_function(function, inputs, ninputs));
+    const dk_frame *widest = inputs; /* the first frame, else the first series */
+    for (size_t i = 1; i < ninputs; i++)
+        if (inputs[i].expression->shape < widest->expression->shape)
+            widest = &inputs[i];
+    return hand_out_from(widest, 1, call_function(function, inputs, ninputs));
 }
 
 const char *dk_function_parameters(const char *function)
@@ -63,7 +67,8 @@ static dk_frame call_with_text(const char *function, dk_frame x, const char *tex
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(call_function(function, (dk_frame[]){x, text_literal(x.dk, text)}, 2));
+    return hand_out_from(&x, 1,
+                         call_function(function, (dk_frame[]){x, text_literal(x.dk, text)}, 2));
 }
 
 /* A series whose values stand for those of a carried type. */
@@ -139,7 +144,7 @@ dk_frame dk_astype(dk_frame x, dk_type type)
     if (type == DK_TEXT && !x.expression->error && is_series(x) &&
         x.expression->columns[0]->type == OBJECT_TYPE)
         return hand_out(mark_series(x, type));
-    return hand_out(as_type(x, type));
+    return hand_out_from(&x, 1, as_type(x, type));
 }
 
 dk_frame dk_dt_round(dk_frame series, const char *freq)

@@ -1,5 +1,4 @@
 /* Several keys as one, and what was made of them: the levels of an index. (column/levels.h) */
-#include "column/levels.h"
 
 #include <string.h>
 
@@ -10,24 +9,19 @@
 
 /* ---- keys ---- */
 
-/* The key series under the name that tells the levels. */
-static dk_frame name_key(dk_frame key, const dk_frame *keys, size_t nkeys)
+/* `key`, which has row keys, with the names and types of `series` as its levels. */
+static dk_frame with_levels(dk_frame key, const dk_frame *series, size_t count)
 {
-    struct level levels[ROW_KEY_MAX];
-    struct text name;
-    for (size_t i = 0; i < nkeys; i++) {
-        const char *called = keys[i].expression->names[0];
-        dk_type type = keys[i].expression->columns[0]->type;
-        levels[i] =
-            (struct level){.type = type, .name = called, .nbytes = called ? strlen(called) : 0};
+    struct level *levels = memory_calloc(key.dk->memory, count * sizeof(*levels));
+    if (!levels)
+        return frame_nomem(key.dk);
+    for (size_t i = 0; i < count; i++) {
+        levels[i].name = series[i].expression->names[0];
+        levels[i].type = series[i].expression->columns[0]->type;
     }
-    text_init(&name, key.dk->memory);
-    levels_write(&name, levels, (int32_t)nkeys);
-    if (text_status(&name) == DK_OK)
-        key = frame_series(key.dk, key.expression->rows, name.data, key.expression->columns[0]);
-    else
-        key = frame_nomem(key.dk);
-    text_deinit(&name);
+    struct index_fields fields = {.nlevels = (int32_t)count, .levels = levels};
+    key = frame_of_key(key.dk, key.expression->rows, fields, key.expression->columns[0]);
+    memory_free(key.dk->memory, levels, count * sizeof(*levels));
     return key;
 }
 
@@ -41,13 +35,12 @@ dk_frame group_by_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool 
         if (keys[i].expression->shape != SHAPE_SERIES)
             return frame_fail(frame.dk, DK_EINVAL, "groupby: key %zu is not a series", i + 1);
     }
-    if (!nkeys || nkeys > ROW_KEY_MAX)
-        return frame_fail(frame.dk, DK_EINVAL, "groupby: %zu keys, expected 1 to %d", nkeys,
-                          ROW_KEY_MAX);
+    if (!nkeys)
+        return frame_fail(frame.dk, DK_EINVAL, "groupby: 0 keys, expected 1 or more");
     if (nkeys == 1 && !keep_missing)
         return group_rows_by(frame, keys[0]);
     dk_frame key = call_function(keep_missing ? "row_key_with_missing" : "row_key", keys, nkeys);
-    return key.expression->error ? key : group_rows_by(frame, name_key(key, keys, nkeys));
+    return key.expression->error ? key : group_rows_by(frame, with_levels(key, keys, nkeys));
 }
 
 dk_frame dk_groupby_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool keep_missing)
@@ -55,24 +48,32 @@ dk_frame dk_groupby_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, boo
     NEED_FRAMES(frame);
     NEED_LIST(keys, nkeys);
     building_begin(frame.dk);
-    return hand_out(group_by_keys(frame, keys, nkeys, keep_missing));
+    return hand_out_from(&frame, 1, group_by_keys(frame, keys, nkeys, keep_missing));
+}
+
+static dk_frame multi_index(dk_frame keys, const dk_frame *levels, size_t nlevels)
+{
+    for (size_t i = 0; i <= nlevels; i++) {
+        dk_frame given = i < nlevels ? levels[i] : keys;
+        if (given.expression->error)
+            return given;
+        if (given.expression->shape != SHAPE_SERIES)
+            return frame_fail(keys.dk, DK_EINVAL, "multi_index: keys and levels are series");
+    }
+    if (!nlevels || keys.expression->columns[0]->type != DK_TEXT)
+        return frame_fail(keys.dk, DK_EINVAL, "multi_index: needs row keys and their levels");
+    return with_levels(keys, levels, nlevels);
+}
+
+dk_frame dk_multi_index(dk_frame keys, const dk_frame *levels, size_t nlevels)
+{
+    NEED_FRAMES(keys);
+    NEED_LIST(levels, nlevels);
+    building_begin(keys.dk);
+    return hand_out(multi_index(keys, levels, nlevels));
 }
 
 /* ---- levels ---- */
-
-static dk_frame name_series(dk_frame series, const struct level *level)
-{
-    struct text name;
-    text_init(&name, series.dk->memory);
-    text_append(&name, level->name ? level->name : "", level->nbytes);
-    const struct dk_expression *expression = series.expression;
-    dk_frame named = text_status(&name) == DK_OK
-                         ? frame_series(series.dk, expression->rows, level->name ? name.data : NULL,
-                                        expression->columns[0])
-                         : frame_nomem(series.dk);
-    text_deinit(&name);
-    return named;
-}
 
 /* Layouts of 16 bytes have no names, so a logical type stands for them. */
 static struct type_name part_type_name(dk_type type)
@@ -87,35 +88,34 @@ static struct type_name part_type_name(dk_type type)
 static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_t nlevels,
                              int32_t i)
 {
-    struct text types, categories;
+    struct text types;
     text_init(&types, labels.dk->memory);
-    text_init(&categories, labels.dk->memory);
-    text_append(&categories, levels[i].categories.bytes, levels[i].categories.nbytes);
     for (int32_t k = 0; k < nlevels; k++)
         text_printf(&types, "%s%s", k ? ";" : "", part_type_name(levels[k].type).text);
     dk_frame series = frame_nomem(labels.dk);
-    if (text_status(&types) == DK_OK && text_status(&categories) == DK_OK) {
+    if (text_status(&types) == DK_OK) {
         dk_frame inputs[4] = {labels, int_literal(labels.dk, i),
                               text_literal(labels.dk, types.data)};
         size_t ninputs = 3;
-        if (categories.length)
-            inputs[ninputs++] = text_literal(labels.dk, categories.data);
+        if (levels[i].categories)
+            inputs[ninputs++] = text_literal(labels.dk, levels[i].categories);
         series = call_function("row_key_part", inputs, ninputs);
     }
     if (type_plain(levels[i].type) != levels[i].type && !series.expression->error)
         series = stored_as(series, levels[i].type);
     text_deinit(&types);
-    text_deinit(&categories);
-    return series.expression->error ? series : name_series(series, &levels[i]);
+    return series.expression->error ? series
+                                    : frame_series(series.dk, series.expression->rows,
+                                                   levels[i].name, series.expression->columns[0]);
 }
 
 dk_frame index_level(dk_frame frame, int32_t i)
 {
-    struct level levels[ROW_KEY_MAX];
     dk_frame labels = index_series(frame);
     if (labels.expression->error)
         return labels;
-    int32_t nlevels = levels_read(frame.expression->rows->index_name, levels);
+    const struct level *levels = frame.expression->rows->index_fields.levels;
+    int32_t nlevels = frame.expression->rows->index_fields.nlevels;
     if (i < 0 || i >= (nlevels ? nlevels : 1))
         return frame_fail(frame.dk, DK_EINVAL, "the index has %d levels, so there is no level %d",
                           nlevels ? (int)nlevels : 1, (int)i);
@@ -126,12 +126,12 @@ dk_frame dk_index_level(dk_frame frame, int32_t i)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(index_level(frame, i));
+    return hand_out_from(&frame, 1, index_level(frame, i));
 }
 
 int32_t dk_frame_index_nlevels(dk_frame frame)
 {
     const struct rowset *rows = frame.expression ? frame.expression->rows : NULL;
-    int32_t nlevels = rows ? levels_read(rows->index_name, NULL) : 0;
+    int32_t nlevels = rows ? rows->index_fields.nlevels : 0;
     return nlevels ? nlevels : 1;
 }

@@ -3,7 +3,6 @@
 
 #include <cdask/types.h>
 
-#include "column/levels.h"
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/delayed.h"
@@ -19,21 +18,6 @@ enum mapping {
     MAP_BATCHES,  /* it does not depend on where partitions end */
     MAP_PUSHDOWN  /* its first argument says which columns and rows are needed */
 };
-
-/* Whether `plain` names the levels that `marked` does, as a table has them. */
-static bool are_same_levels(const char *marked, const char *plain)
-{
-    struct level ours[ROW_KEY_MAX], theirs[ROW_KEY_MAX];
-    int32_t count = levels_read(marked, ours);
-    if (count < 1 || levels_read(plain, theirs) != count)
-        return false;
-    for (int32_t i = 0; i < count; i++) {
-        if (type_plain(ours[i].type) != theirs[i].type || ours[i].nbytes != theirs[i].nbytes ||
-            (ours[i].nbytes && memcmp(ours[i].name, theirs[i].name, ours[i].nbytes) != 0))
-            return false;
-    }
-    return true;
-}
 
 static bool is_delayed_list(const struct dk_expression *lazy)
 {
@@ -76,13 +60,13 @@ static dk_frame map_into(dk_frame frame, const struct function *function, const 
     bool is_string_form = type_is_fixed16(type_plain(old_type)) && index_type == DK_TEXT;
     if (mapping == MAP_ROWS && (type_plain(old_type) == type_plain(index_type) || is_string_form))
         index_type = old_type; /* the labels stay, and tables do not tell what they stand for */
-    const char *old_name = frame.expression->rows->index_name;
-    bool keeps_levels = mapping == MAP_ROWS && are_same_levels(old_name, meta->index_name);
+    struct index_fields old_fields = frame.expression->rows->index_fields;
+    bool keeps_levels = mapping == MAP_ROWS && index_fields_match(old_fields, meta->index_fields);
     struct rowset wanted = {
         .kind = ROWS_MAP,
         .npartitions = frame.expression->rows->npartitions,
         .index_type = index_type,
-        .index_name = keeps_levels ? old_name : meta->index_name,
+        .index_fields = keeps_levels ? old_fields : meta->index_fields,
         .is_beside = mapping == MAP_ROWS,
         .left = frame.expression->rows,
         .table = dk_table_ref(meta),

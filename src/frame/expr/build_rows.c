@@ -1,7 +1,6 @@
 /* New sets of rows: filters, groups, reductions; and new columns on old rows. */
 #include <string.h>
 
-#include "column/levels.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/expr/date32.h"
@@ -66,7 +65,7 @@ static dk_frame filter(dk_frame frame, dk_frame mask)
         .kind = ROWS_FILTER,
         .npartitions = left->npartitions,
         .index_type = left->index_type,
-        .index_name = left->index_name,
+        .index_fields = left->index_fields,
         .left = left,
         .column = condition,
     };
@@ -84,7 +83,7 @@ dk_frame dk_filter(dk_frame frame, dk_frame mask)
 {
     NEED_FRAMES(frame, mask);
     building_begin(frame.dk);
-    return hand_out(filter(frame, mask));
+    return hand_out_from(&frame, 1, filter(frame, mask));
 }
 
 /* ---- assign ---- */
@@ -183,7 +182,7 @@ dk_frame dk_assign(dk_frame frame, const char *name, dk_frame series)
 {
     NEED_FRAMES(frame, series);
     building_begin(frame.dk);
-    return hand_out(assign(frame, name, series));
+    return hand_out_from(&frame, 1, assign(frame, name, series));
 }
 
 /* ---- series side by side ---- */
@@ -244,7 +243,7 @@ dk_frame dk_to_frame(const dk_frame *series, dk_names names)
         return frame_of_nothing();
     NEED_LIST(series, names.count);
     building_begin(series[0].dk);
-    return hand_out(to_frame(series, names));
+    return hand_out_from(series, 1, to_frame(series, names));
 }
 
 /* ---- groups ---- */
@@ -264,7 +263,7 @@ static dk_frame group_checked(dk_frame frame, dk_frame key)
         .names = frame.expression->names,
         .columns = frame.expression->columns,
         .key = column,
-        .key_name = key.expression->names[0],
+        .key_fields = index_fields_of_key(key),
         .one_column = frame.expression->shape == SHAPE_SERIES,
     };
     return frame_intern(frame.dk, &wanted);
@@ -296,7 +295,7 @@ dk_frame dk_groupby(dk_frame frame, dk_frame key)
 {
     NEED_FRAMES(frame, key);
     building_begin(frame.dk);
-    return hand_out(group_rows_by(frame, key));
+    return hand_out_from(&frame, 1, group_rows_by(frame, key));
 }
 
 static dk_frame group_by_column(dk_frame frame, const char *key)
@@ -311,7 +310,7 @@ dk_frame dk_groupby_column(dk_frame frame, const char *key)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(group_by_column(frame, key));
+    return hand_out_from(&frame, 1, group_by_column(frame, key));
 }
 
 /* ---- aggregates ---- */
@@ -390,7 +389,7 @@ const struct rowset *aggregated_rows(dk_frame x)
         .kind = expression->key ? ROWS_GROUP : ROWS_REDUCE,
         .npartitions = 1,
         .index_type = expression->key ? expression->key->type : DK_INT64,
-        .index_name = expression->key_name,
+        .index_fields = expression->key_fields,
         .numbered = !expression->key,
         .is_reduced = !expression->key,
         .left = expression->rows,
@@ -442,7 +441,7 @@ static dk_frame aggregate(dk_frame x, struct agg_spec spec)
         return aggregate_bins(x, spec);
     dk_frame groups = aggregate_rows(x, spec);
     /* One key that keeps its missing values is the index as it is. */
-    bool is_packed = levels_read(expression->key_name, NULL) == 1 && !groups.expression->error;
+    bool is_packed = expression->key_fields.nlevels == 1 && !groups.expression->error;
     return is_packed ? relabel_rows(groups, index_level(groups, 0)) : groups;
 }
 
@@ -451,7 +450,7 @@ static dk_frame aggregate(dk_frame x, struct agg_spec spec)
     {                                                                                              \
         NEED_FRAMES(x);                                                                            \
         building_begin(x.dk);                                                                      \
-        return hand_out(aggregate(x, (struct agg_spec){.agg = (kind)}));                           \
+        return hand_out_from(&x, 1, aggregate(x, (struct agg_spec){.agg = (kind)}));               \
     }
 
 AGGREGATE_FUNCTION(dk_sum, AGG_SUM)
@@ -475,7 +474,7 @@ dk_frame dk_quantile(dk_frame x, double part)
     if (!x.expression->error && !(part >= 0 && part <= 1))
         return hand_out(
             frame_fail(x.dk, DK_EINVAL, "quantile: q is %g, and must be between 0 and 1", part));
-    return hand_out(aggregate(x, (struct agg_spec){.agg = AGG_QUANTILE, .part = part}));
+    return hand_out_from(&x, 1, aggregate(x, (struct agg_spec){.agg = AGG_QUANTILE, .part = part}));
 }
 
 static dk_frame aggregate_named(dk_frame x, const char *name)
@@ -497,7 +496,7 @@ dk_frame dk_aggregate(dk_frame x, const char *name)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(aggregate_named(x, name));
+    return hand_out_from(&x, 1, aggregate_named(x, name));
 }
 
 /* ---- aggregates of two columns ---- */
@@ -548,7 +547,7 @@ static dk_frame aggregate_pair(dk_frame x, enum agg agg, const char *a, const ch
     if (!column)
         return frame_error(x.dk, &err);
     dk_frame groups = frame_series(x.dk, rows, NULL, column);
-    bool is_packed = levels_read(expression->key_name, NULL) == 1 && !groups.expression->error;
+    bool is_packed = expression->key_fields.nlevels == 1 && !groups.expression->error;
     return is_packed ? relabel_rows(groups, index_level(groups, 0)) : groups;
 }
 
@@ -556,19 +555,19 @@ dk_frame dk_cov(dk_frame x, const char *a, const char *b)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(aggregate_pair(x, AGG_COV, a, b));
+    return hand_out_from(&x, 1, aggregate_pair(x, AGG_COV, a, b));
 }
 
 dk_frame dk_corr(dk_frame x, const char *a, const char *b)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(aggregate_pair(x, AGG_CORR, a, b));
+    return hand_out_from(&x, 1, aggregate_pair(x, AGG_CORR, a, b));
 }
 
 dk_frame dk_own_corr(dk_frame x, const char *a, const char *b, bool second)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(aggregate_pair(x, second ? AGG_CORR_SECOND : AGG_CORR_FIRST, a, b));
+    return hand_out_from(&x, 1, aggregate_pair(x, second ? AGG_CORR_SECOND : AGG_CORR_FIRST, a, b));
 }

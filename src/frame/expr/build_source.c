@@ -121,7 +121,7 @@ dk_frame frame_of_source(dk_context *dk, struct source *source)
         .kind = ROWS_SOURCE,
         .npartitions = source->type->npartitions(source),
         .index_type = labels < 0 ? DK_INT64 : index_type_in(source, labels),
-        .index_name = labels_name,
+        .index_fields = index_named(labels_name),
         .numbered = labels < 0,
         .source = source,
     };
@@ -385,7 +385,7 @@ static dk_frame partitions_of(dk_context *dk, dk_table *table, int32_t npartitio
         .kind = ROWS_SOURCE,
         .npartitions = npartitions,
         .index_type = table->index ? column_logical_type(table->index) : DK_INT64,
-        .index_name = table->index_name,
+        .index_fields = table->index_fields,
         .numbered = !table->index && npartitions == 1,
         .source = source,
     };

@@ -60,5 +60,6 @@ dk_frame dk_dropna(dk_frame frame, const dk_dropna_options *options)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(drop_missing(frame, options ? options : &(dk_dropna_options){0}));
+    return hand_out_from(&frame, 1,
+                         drop_missing(frame, options ? options : &(dk_dropna_options){0}));
 }

@@ -34,6 +34,18 @@ struct token table_token(const dk_table *table)
     return token_of(parts, sizeof(parts));
 }
 
+struct token index_fields_token(struct index_fields fields)
+{
+    struct token token = token_of_text(fields.name);
+    for (int32_t i = 0; i < fields.nlevels; i++) {
+        const struct level *level = &fields.levels[i];
+        token = token_mix(token, token_of_text(level->name));
+        token = token_mix(token, token_of_text(level->categories));
+        token = token_mix(token, token_of(&level->type, sizeof(level->type)));
+    }
+    return token;
+}
+
 /* The divisions of regrouped rows follow from what they are made of. */
 static bool has_own_table(const struct rowset *rows)
 {
@@ -43,7 +55,7 @@ static bool has_own_table(const struct rowset *rows)
 static struct token rowset_token(const struct rowset *rows)
 {
     struct {
-        struct token left, right, column, source, table, index_name, regroup, ranked;
+        struct token left, right, column, source, table, index_fields, regroup, ranked;
         uint64_t call;
         int64_t kind, npartitions, copy, is_rewritten, is_numbered;
         int64_t is_unordered, limit, descends, missing_first, keeps_first;
@@ -53,7 +65,7 @@ static struct token rowset_token(const struct rowset *rows)
         .right = rows->right ? rows->right->node.token : token_none(),
         .column = rows->column ? rows->column->node.token : token_none(),
         .source = rows->source ? rows->source->type->token(rows->source) : token_none(),
-        .index_name = token_of_text(rows->index_name),
+        .index_fields = index_fields_token(rows->index_fields),
         .table = has_own_table(rows) ? table_token(rows->table) : token_none(),
         .regroup = regroup_token(rows->regroup),
         .call = rows->call ? rows->call->number : 0,
@@ -158,14 +170,14 @@ static struct node *copy_rowset(struct memory *memory, const struct node *node)
 {
     const struct rowset *wanted = (const struct rowset *)node;
     size_t behind_nbytes = call_nbytes(wanted->call) + regroup_nbytes(wanted->regroup) +
-                           node_text_nbytes(wanted->index_name);
+                           index_fields_nbytes(wanted->index_fields);
     struct rowset *rows = node_new(memory, node, sizeof(*rows), behind_nbytes);
     if (!rows)
         return NULL;
     char *at = (char *)(rows + 1);
+    rows->index_fields = index_fields_put(&at, wanted->index_fields);
     rows->call = call_put(&at, wanted->call);
     rows->regroup = regroup_put(&at, wanted->regroup);
-    rows->index_name = node_put_text(&at, wanted->index_name);
     return &rows->node;
 }
 

@@ -22,6 +22,7 @@
 #include "column/functions/functions.h"
 #include "column/kernels/temporal/bins.h"
 #include "column/kernels/aggregate/groups.h"
+#include "column/types/index_fields.h"
 #include "frame/expr/nodes.h"
 #include "frame/expr/sample_cache.h"
 #include "frame/exec/shared.h"
@@ -88,11 +89,11 @@ struct rowset {
     int32_t copy;  /* tells equal scans or groups apart, for the optimizer; else 0 */
     int64_t nrows; /* about how many there are, or more; 0: not known, or few */
     dk_type index_type;
-    const char *index_name; /* NULL: none */
-    bool numbered;          /* the index only counts the rows of each partition */
-    bool is_reduced;        /* one row of all others: a ROWS_REDUCE, or what was kept of one */
-    bool is_beside;         /* the rows are those of `left`, one by one, which others made */
-    bool is_rewritten;      /* by the optimizer, so that no builder must be given it for its own */
+    struct index_fields index_fields;
+    bool numbered;     /* the index only counts the rows of each partition */
+    bool is_reduced;   /* one row of all others: a ROWS_REDUCE, or what was kept of one */
+    bool is_beside;    /* the rows are those of `left`, one by one, which others made */
+    bool is_rewritten; /* by the optimizer, so that no builder must be given it for its own */
     const struct rowset *left;
     const struct rowset *right;
     const struct col *column;
@@ -171,6 +172,8 @@ struct fields {
     const struct col *const *columns;
 };
 
+#define NAXIS_PROPERTIES (DK_INDEX_FREQUENCY + 1)
+
 /* What a dk_frame points to. A groupby has the rows it groups, the columns it can aggregate and a
  * key. */
 struct dk_expression {
@@ -182,7 +185,9 @@ struct dk_expression {
     const struct col *const *columns;
     const struct fields *const *fields;
     const struct col *key;
-    const char *key_name;
+    /* Of the index that a groupby's key gives. A series of row keys has their levels here. */
+    struct index_fields key_fields;
+    const char *axes[NAXIS_PROPERTIES]; /* each may be NULL (axes.c) */
     bool one_column;         /* a groupby of a series, or of which one column was picked */
     struct bins bins;        /* of a groupby that resamples: what its keys mean */
     const struct col *times; /* and the times that they were made of */
@@ -222,6 +227,8 @@ void expressions_free(struct expressions *expressions);
 void building_begin(dk_context *dk);
 void building_end(dk_context *dk);
 dk_frame hand_out(dk_frame frame);
+/* The same for a result that inherits the properties of its inputs' axes. */
+dk_frame hand_out_from(const dk_frame *inputs, size_t ninputs, dk_frame result);
 /* Keeps the frame until dk_forget(). */
 void frame_hold(dk_frame frame);
 
@@ -239,6 +246,9 @@ dk_frame frame_intern(dk_context *dk, const struct dk_expression *wanted);
  * texts. */
 dk_frame frame_intern_like(dk_context *dk, const struct dk_expression *wanted,
                            const struct dk_expression *like);
+
+/* A copy of a frame that has rows, to be changed and interned. */
+struct dk_expression frame_draft(const struct dk_expression *frame);
 
 /* The number of a new call, or of persisted rows, from 1. */
 static inline uint64_t next_call(struct expressions *expressions)
@@ -265,6 +275,10 @@ dk_frame frame_new(dk_context *dk, enum shape shape, const struct rowset *rows, 
                    const char *const *names, const struct col *const *columns);
 dk_frame frame_series(dk_context *dk, const struct rowset *rows, const char *name,
                       const struct col *column);
+/* The series of the values of an index, and the fields of the index that a series gives. */
+dk_frame frame_of_key(dk_context *dk, const struct rowset *rows, struct index_fields fields,
+                      const struct col *column);
+struct index_fields index_fields_of_key(dk_frame series);
 /* An expression that carries an error. */
 dk_frame frame_error(dk_context *dk, const dk_error *err);
 dk_frame frame_nomem(dk_context *dk);
@@ -272,6 +286,7 @@ dk_frame frame_fail(dk_context *dk, dk_status status, const char *format, ...) D
 
 /* Tables are not compared, but told apart. */
 struct token table_token(const dk_table *table);
+struct token index_fields_token(struct index_fields fields);
 
 /* What a rowset's rows are read from: itself, or what lies under its filters and pipelined joins.
  */

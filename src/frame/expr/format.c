@@ -3,21 +3,20 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "column/levels.h"
+#include "column/types/label.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/unset.h"
 
 /* `room` is for names of several parts. */
-static const char *name_at(const struct dk_expression *frame, int32_t i,
-                           char room[LEVELS_SHOWN_MAX])
+static const char *name_at(const struct dk_expression *frame, int32_t i, char room[LABEL_SHOWN_MAX])
 {
-    return frame->names[i] ? levels_shown(frame->names[i], room) : "";
+    return frame->names[i] ? label_shown(frame->names[i], room) : "";
 }
 
 /* Above the cells of a series there is no name. */
 static size_t width_of(const struct dk_expression *frame, int32_t i)
 {
-    char room[LEVELS_SHOWN_MAX];
+    char room[LABEL_SHOWN_MAX];
     size_t name = frame->shape == SHAPE_FRAME ? strlen(name_at(frame, i, room)) : 0;
     size_t type = strlen(dk_type_name(frame->columns[i]->type));
     return name > type ? name : type;
@@ -55,7 +54,7 @@ static void put_frame(struct text *text, const struct dk_expression *frame)
 {
     char label[32];
     int length = snprintf(label, sizeof(label), "npartitions=%d", frame->rows->npartitions);
-    char room[LEVELS_SHOWN_MAX];
+    char room[LABEL_SHOWN_MAX];
     size_t label_width = (size_t)length;
     text_puts(text, frame->shape == SHAPE_FRAME ? "Dask DataFrame Structure:\n"
                                                 : "Dask Series Structure:\n");
@@ -75,9 +74,21 @@ static void put_frame(struct text *text, const struct dk_expression *frame)
     }
 }
 
+static void put_groupby(struct text *text, const struct dk_expression *frame)
+{
+    struct index_fields key = frame->key_fields;
+    char room[LABEL_SHOWN_MAX];
+    text_printf(text, "<groupby %s", key.name ? label_shown(key.name, room) : "");
+    for (int32_t i = 0; i < key.nlevels; i++) {
+        const char *name = label_shown(key.levels[i].name, room);
+        text_printf(text, "%s%s", i ? ", " : "(", name ? name : "");
+    }
+    text_printf(text, "%s, %d columns>\n", key.nlevels ? ")" : "", frame->ncolumns);
+}
+
 static void put(struct text *text, const struct dk_expression *frame)
 {
-    char room[LEVELS_SHOWN_MAX];
+    char room[LABEL_SHOWN_MAX];
     switch (frame->shape) {
     case SHAPE_FRAME:
     case SHAPE_SERIES:
@@ -88,8 +99,7 @@ static void put(struct text *text, const struct dk_expression *frame)
                     dk_type_name(frame->columns[0]->type));
         break;
     case SHAPE_GROUPBY:
-        text_printf(text, "<groupby %s, %d columns>\n",
-                    frame->key_name ? levels_shown(frame->key_name, room) : "", frame->ncolumns);
+        put_groupby(text, frame);
         break;
     case SHAPE_LITERAL:
         text_printf(text, "<literal %s>\n",

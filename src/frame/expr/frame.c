@@ -1,7 +1,6 @@
 /* Frames: interned like the nodes they are made of. */
 #include <string.h>
 
-#include "column/levels.h"
 #include "frame/expr/effects.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/unset.h"
@@ -113,7 +112,7 @@ static struct token error_token(const dk_error *err)
 static struct token frame_token(const struct dk_expression *frame)
 {
     struct {
-        struct token rows, key, times, key_name, error;
+        struct token rows, key, times, key_fields, error, axes[NAXIS_PROPERTIES];
         uint64_t call;
         int64_t shape, one_column;
         struct bins bins;
@@ -121,13 +120,15 @@ static struct token frame_token(const struct dk_expression *frame)
         .rows = frame->rows ? frame->rows->node.token : token_none(),
         .key = frame->key ? frame->key->node.token : token_none(),
         .times = frame->times ? frame->times->node.token : token_none(),
-        .key_name = token_of_text(frame->key_name),
+        .key_fields = index_fields_token(frame->key_fields),
         .error = frame->error ? error_token(frame->error) : token_none(),
         .call = frame->call ? frame->call->number : 0,
         .shape = frame->shape,
         .one_column = frame->one_column,
         .bins = frame->bins,
     };
+    for (int i = 0; i < NAXIS_PROPERTIES; i++)
+        parts.axes[i] = token_of_text(frame->axes[i]);
     struct token token = token_of(&parts, sizeof(parts));
     for (int32_t i = 0; i < count_fields(frame); i++)
         token = token_mix(token, frame->fields[i]->node.token);
@@ -150,7 +151,9 @@ static size_t behind_nbytes(const struct dk_expression *frame)
     nbytes += (size_t)count_fields(frame) * sizeof(*frame->fields);
     nbytes += call_nbytes(frame->call);
     nbytes += frame->error ? sizeof(*frame->error) : 0;
-    return nbytes + node_text_nbytes(frame->key_name);
+    for (int i = 0; i < NAXIS_PROPERTIES; i++)
+        nbytes += node_text_nbytes(frame->axes[i]);
+    return nbytes + index_fields_nbytes(frame->key_fields);
 }
 
 const struct call *call_put(char **at, const struct call *wanted)
@@ -185,10 +188,12 @@ static struct node *copy_frame(struct memory *memory, const struct node *node)
         memcpy(names + i * FIELDS_MAX, fields->names, (size_t)fields->count * sizeof(*names));
     }
     frame->names = names;
+    frame->key_fields = index_fields_put(&at, wanted->key_fields);
     frame->call = call_put(&at, wanted->call);
     if (wanted->error)
         frame->error = node_put(&at, wanted->error, sizeof(*wanted->error));
-    frame->key_name = node_put_text(&at, wanted->key_name);
+    for (int i = 0; i < NAXIS_PROPERTIES; i++)
+        frame->axes[i] = node_put_text(&at, wanted->axes[i]);
     return &frame->node;
 }
 
@@ -263,6 +268,15 @@ dk_frame frame_intern(dk_context *dk, const struct dk_expression *wanted)
     return frame_intern_like(dk, wanted, NULL);
 }
 
+/* Other threads change the counts in its node, so that is not copied. */
+struct dk_expression frame_draft(const struct dk_expression *frame)
+{
+    struct dk_expression draft = {0};
+    size_t start = offsetof(struct dk_expression, shape);
+    memcpy((char *)&draft + start, (const char *)frame + start, sizeof(draft) - start);
+    return draft;
+}
+
 /* ---- making frames ---- */
 
 dk_frame frame_nomem(dk_context *dk)
@@ -309,6 +323,23 @@ dk_frame frame_series(dk_context *dk, const struct rowset *rows, const char *nam
     if (rows && rows->is_reduced)
         shape = SHAPE_SCALAR;
     return frame_new(dk, shape, rows, 1, &name, &column);
+}
+
+dk_frame frame_of_key(dk_context *dk, const struct rowset *rows, struct index_fields fields,
+                      const struct col *column)
+{
+    dk_frame series = frame_series(dk, rows, fields.name, column);
+    if (!fields.nlevels || series.expression->error)
+        return series;
+    struct dk_expression wanted = frame_draft(series.expression);
+    wanted.key_fields = fields;
+    return frame_intern(dk, &wanted);
+}
+
+struct index_fields index_fields_of_key(dk_frame series)
+{
+    const struct dk_expression *key = series.expression;
+    return key->key_fields.nlevels ? key->key_fields : index_named(key->names[0]);
 }
 
 /* ---- what is known of them ---- */
@@ -368,7 +399,7 @@ dk_type dk_frame_column_type(dk_frame frame, int32_t i)
 const char *dk_frame_index_name(dk_frame frame)
 {
     const struct rowset *rows = look_at(frame)->rows;
-    return rows && !levels_read(rows->index_name, NULL) ? rows->index_name : NULL;
+    return rows ? rows->index_fields.name : NULL;
 }
 
 dk_type dk_frame_index_dtype(dk_frame frame)

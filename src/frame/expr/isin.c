@@ -132,5 +132,5 @@ dk_frame dk_isin(dk_frame series, dk_frame values)
 {
     NEED_FRAMES(series, values);
     building_begin(series.dk);
-    return hand_out(semi_join(series, values));
+    return hand_out_from(&series, 1, semi_join(series, values));
 }

@@ -7,9 +7,9 @@
 #include "column/functions/rules.h"
 #include "column/kernels/elementwise/binary.h"
 #include "column/kernels/temporal/datetime.h"
-#include "column/levels.h"
 #include "column/logical/scaled.h"
 #include "column/logical/values.h"
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/expr/date32.h"
 #include "frame/expr/operate.h"
@@ -145,7 +145,7 @@ static bool keeps_values(dk_type from, dk_type to)
 /* "column 'price'" as a literal, for errors of values that come from it. NULL: out of memory. */
 static const struct col *origin_literal(dk_context *dk, const struct col *column)
 {
-    char text[LEVELS_SHOWN_MAX + 40] = "", room[LEVELS_SHOWN_MAX];
+    char text[LABEL_SHOWN_MAX + 40] = "", room[LABEL_SHOWN_MAX];
     bool is_computed = false;
     while (column->a || (column->kind == COL_CALL && column->ninputs)) {
         is_computed |=
@@ -154,11 +154,11 @@ static const struct col *origin_literal(dk_context *dk, const struct col *column
                            : column->inputs[column->ninputs > 1 && is_literal(column->inputs[0])];
     }
     const char *name = column->kind == COL_SOURCE  ? column->text
-                       : column->kind == COL_INDEX ? column->rows->index_name
+                       : column->kind == COL_INDEX ? column->rows->index_fields.name
                                                    : NULL;
     if (name && *name)
         (void)snprintf(text, sizeof(text), "%scolumn '%s'",
-                       is_computed ? "a value computed from " : "", levels_shown(name, room));
+                       is_computed ? "a value computed from " : "", label_shown(name, room));
     const struct dk_expression *literal = text_literal(dk, text).expression;
     return literal->error ? NULL : literal->columns[0];
 }

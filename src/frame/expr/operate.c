@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "column/kernels/join/align.h"
-#include "column/levels.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/expr/date32.h"
@@ -54,7 +53,7 @@ static bool has_divisions(const struct rowset *rows)
 
 dk_status check_levels(const struct rowset *left, const struct rowset *right, dk_error *err)
 {
-    if (levels_are_comparable(left->index_name, right->index_name))
+    if (index_fields_are_comparable(left->index_fields, right->index_fields))
         return DK_OK;
     return error_set(err, DK_EALIGN,
                      "cannot combine indexes whose levels differ in number or type: convert the "
@@ -68,7 +67,7 @@ static dk_status align(dk_context *dk, struct meeting *meeting, const struct row
     struct rowset wanted = {
         .kind = ROWS_ALIGN,
         .npartitions = 1,
-        .index_name = left->index_name, /* as pandas 3 does, whatever the other one is called */
+        .index_fields = left->index_fields, /* as pandas 3 does, whatever the other one is called */
         .left = left,
         .right = right,
     };

@@ -77,7 +77,7 @@ static dk_frame unsupported(dk_frame any, const char *construct)
 
 static dk_frame build_name(const struct scope *scope, const char *name)
 {
-    const char *index_name = scope->frame.expression->rows->index_name;
+    const char *index_name = scope->frame.expression->rows->index_fields.name;
     if (column_find(scope->frame, name) >= 0)
         return pick_column(scope->frame, name);
     int32_t nlevels = dk_frame_index_nlevels(scope->frame);
@@ -462,7 +462,7 @@ static dk_frame evaluate(dk_frame frame, const char *source, const dk_variable *
     dk_frame result =
         status == DK_OK ? build_result(&scope, statements) : frame_error(frame.dk, &err);
     arena_deinit(&arena);
-    return hand_out(result);
+    return hand_out_from(&frame, 1, result);
 }
 
 dk_frame dk_query(dk_frame frame, const char *condition, const dk_variable *variables,

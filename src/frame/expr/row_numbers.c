@@ -143,7 +143,7 @@ static const struct rowset *counted_input(const struct regroup *regroup, int32_t
 /* A function of partitions is taken to keep their labels. */
 static bool rowset_counts_rows(struct memory *memory, const struct rowset *rows)
 {
-    if (rows->index_name || rows->index_type != DK_INT64)
+    if (rows->index_fields.name || rows->index_type != DK_INT64)
         return false;
     if (rows->numbered || (rows->regroup && operator_numbers_rows(rows)))
         return true;
@@ -191,7 +191,7 @@ static bool source_is_positional(const struct position_search *search, const str
 
 static bool rowset_is_positional(struct position_search *search, const struct rowset *rows)
 {
-    if (rows->index_name || rows->index_type != DK_INT64 || ++search->nvisits > VISITS_MAX)
+    if (rows->index_fields.name || rows->index_type != DK_INT64 || ++search->nvisits > VISITS_MAX)
         return false;
     if (rows->numbered || (rows->regroup && operator_numbers_rows(rows)))
         return true;

@@ -7,7 +7,6 @@
 #include "base/arena.h"
 #include "column/kernels/elementwise/binary.h"
 #include "column/kernels/sort/ordering.h"
-#include "column/levels.h"
 #include "column/table.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
@@ -323,30 +322,19 @@ static dk_status make_input(struct concat *concat, int32_t frame, const struct d
 
 /* ---- the result ---- */
 
-/* Whether two indexes have the same name, or levels that differ in their categories at most. */
-static bool are_named_alike(const char *name, const char *other)
+/* Those on which all frames agree, but for the categories of levels. */
+static struct index_fields common_index_fields(const struct concat *concat)
 {
-    struct level ours[ROW_KEY_MAX], theirs[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(name, ours);
-    if (!nlevels || levels_read(other, theirs) != nlevels)
-        return other && strcmp(name, other) == 0;
-    for (int32_t i = 0; i < nlevels; i++) {
-        if (ours[i].type != theirs[i].type || ours[i].nbytes != theirs[i].nbytes ||
-            (ours[i].nbytes && memcmp(ours[i].name, theirs[i].name, ours[i].nbytes) != 0))
-            return false;
+    struct index_fields fields = concat->frames[0].expression->rows->index_fields;
+    for (int32_t i = 1; i < concat->count; i++) {
+        struct index_fields other = concat->frames[i].expression->rows->index_fields;
+        if (!index_fields_match(fields, other))
+            return INDEX_UNNAMED;
+        for (int32_t k = 0; k < fields.nlevels; k++)
+            if (fields.levels[k].type != other.levels[k].type)
+                return INDEX_UNNAMED;
     }
-    return true;
-}
-
-static const char *name_of_index(const struct concat *concat)
-{
-    const char *name = concat->frames[0].expression->rows->index_name;
-    for (int32_t i = 1; name && i < concat->count; i++) {
-        const char *other = concat->frames[i].expression->rows->index_name;
-        if (!are_named_alike(name, other))
-            return NULL;
-    }
-    return concat->options->ignore_index ? NULL : name;
+    return concat->options->ignore_index ? INDEX_UNNAMED : fields;
 }
 
 /* Replaces the divisions of a frame by a series that fits those of the others. */
@@ -417,7 +405,7 @@ static dk_frame concat_inputs(struct concat *concat, const struct dk_expression 
     struct rowset wanted = {
         .kind = ROWS_REGROUPED,
         .index_type = concat->index_type,
-        .index_name = name_of_index(concat),
+        .index_fields = common_index_fields(concat),
         .regroup = &regroup,
     };
     for (int32_t i = 0; i < ninputs; i++)
@@ -589,5 +577,5 @@ dk_frame dk_concat(const dk_frame *frames, size_t count, const dk_concat_options
     arena_init(&concat.arena, concat.dk->memory);
     made = concat_all(&concat, frames);
     arena_deinit(&concat.arena);
-    return hand_out(made);
+    return hand_out_from(frames, count, made);
 }

@@ -266,7 +266,7 @@ static dk_status decode_rows(const struct decoding *decoding, dk_table *groups, 
                            : column_take(keys->memory, &keys->columns[0]->view, codes->data,
                                          codes->nrows, &index, NULL);
     if (status == DK_OK)
-        status = table_relabel(groups, keys->ncolumns, NULL, index, &indexed);
+        status = table_relabel(groups, keys->ncolumns, INDEX_UNNAMED, index, &indexed);
     if (status == DK_OK)
         status = sort_by_index(indexed, out);
     column_unref(index);

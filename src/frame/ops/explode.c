@@ -275,7 +275,7 @@ static dk_status make_rows(struct plan *plan, const struct rowset **out, dk_erro
         .kind = ROWS_REGROUPED,
         .npartitions = expression->rows->npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     DK_TRY(dk_frame_divisions(plan->frame, &wanted.table, err));
@@ -343,5 +343,5 @@ dk_frame dk_explode(dk_frame frame, dk_names columns, bool drop_empty)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(explode(frame, columns, drop_empty));
+    return hand_out_from(&frame, 1, explode(frame, columns, drop_empty));
 }

@@ -16,8 +16,8 @@ static dk_status make_into(const dk_table *like, struct column *index, int32_t n
         nrows = index->view.nrows;
     const char *const *names = (const char *const *)like->names;
     dk_status status =
-        table_new(like->memory, nrows, ncolumns, ncolumns <= like->ncolumns ? names : NULL, columns,
-                  index ? like->index_name : NULL, index, false, out);
+        table_new_indexed(like->memory, nrows, ncolumns, ncolumns <= like->ncolumns ? names : NULL,
+                          columns, index ? like->index_fields : INDEX_UNNAMED, index, false, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 

@@ -140,7 +140,7 @@ dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const 
     struct rowset beside = {
         .npartitions = rows->npartitions,
         .index_type = rows->index_type,
-        .index_name = rows->index_name,
+        .index_fields = rows->index_fields,
         .is_beside = true,
         .left = rows,
         .regroup = &wanted,

@@ -126,7 +126,7 @@ static dk_frame sample(dk_frame frame, double from, double to, uint64_t seed)
     struct rowset wanted = {
         .npartitions = expression->rows->npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     dk_error err = {0};
@@ -139,5 +139,5 @@ dk_frame dk_sample(dk_frame frame, double from, double to, uint64_t seed)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(sample(frame, from, to, seed));
+    return hand_out_from(&frame, 1, sample(frame, from, to, seed));
 }

@@ -190,7 +190,7 @@ const struct rowset *dag_filter(struct dag *dag, const struct rowset *rows, cons
     return dag_rows(dag, &(struct rowset){.kind = ROWS_FILTER,
                                           .npartitions = rows->npartitions,
                                           .index_type = rows->index_type,
-                                          .index_name = rows->index_name,
+                                          .index_fields = rows->index_fields,
                                           .left = rows,
                                           .column = mask});
 }
@@ -198,11 +198,12 @@ const struct rowset *dag_filter(struct dag *dag, const struct rowset *rows, cons
 const struct rowset *dag_operator(struct dag *dag, const struct regroup *regroup,
                                   int32_t npartitions, const struct rowset *indexed)
 {
-    return dag_rows(dag, &(struct rowset){.kind = ROWS_REGROUPED,
-                                          .npartitions = npartitions,
-                                          .index_type = indexed ? indexed->index_type : DK_INT64,
-                                          .index_name = indexed ? indexed->index_name : NULL,
-                                          .numbered = !indexed,
-                                          .is_rewritten = true,
-                                          .regroup = regroup});
+    return dag_rows(
+        dag, &(struct rowset){.kind = ROWS_REGROUPED,
+                              .npartitions = npartitions,
+                              .index_type = indexed ? indexed->index_type : DK_INT64,
+                              .index_fields = indexed ? indexed->index_fields : INDEX_UNNAMED,
+                              .numbered = !indexed,
+                              .is_rewritten = true,
+                              .regroup = regroup});
 }

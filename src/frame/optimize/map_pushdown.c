@@ -233,8 +233,8 @@ static dk_table *select_meta(struct dag *dag, const dk_table *meta, const int32_
         names[count] = meta->names[i];
         columns[count++] = meta->columns[i];
     }
-    dk_status status = table_new(dag->dk->memory, meta->nrows, count, names, columns,
-                                 meta->index_name, meta->index, false, &selected);
+    dk_status status = table_new_indexed(dag->dk->memory, meta->nrows, count, names, columns,
+                                         meta->index_fields, meta->index, false, &selected);
     return status == DK_OK ? selected : NULL;
 }
 

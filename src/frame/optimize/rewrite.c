@@ -213,7 +213,7 @@ static void drop_unused_index(const struct dag_node *node, struct rowset *rows,
         return;
     rows->numbered = true;
     rows->index_type = DK_INT64;
-    rows->index_name = NULL;
+    rows->index_fields = INDEX_UNNAMED;
 }
 
 /* `left` of rows that are beside others only matters to builders. */

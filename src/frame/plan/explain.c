@@ -3,7 +3,7 @@
 
 #include "base/redact.h"
 #include "column/functions/translated.h"
-#include "column/levels.h"
+#include "column/types/label.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/date32.h"
 #include "frame/ops/operator.h"
@@ -201,9 +201,9 @@ static void put_frame(struct text *text, struct listing *listing, const struct d
         return;
     }
     for (int32_t i = 0; i < frame->ncolumns; i++) {
-        char room[LEVELS_SHOWN_MAX];
+        char room[LABEL_SHOWN_MAX];
         text_printf(text,
-                    "  %s = ", frame->names[i] ? levels_shown(frame->names[i], room) : "(unnamed)");
+                    "  %s = ", frame->names[i] ? label_shown(frame->names[i], room) : "(unnamed)");
         explain_column(text, frame->columns[i]);
         text_putc(text, '\n');
     }

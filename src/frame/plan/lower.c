@@ -109,7 +109,7 @@ static dk_status collect_column(struct lowering *lowering, int32_t pass, const s
 static dk_status collect_index(struct lowering *lowering, int32_t pass, const struct rowset *rows,
                                struct sink *sink)
 {
-    sink->index_name = rows->index_name;
+    sink->index_fields = rows->index_fields;
     if (rows->numbered)
         return DK_OK;
     const struct col *index = index_column(lowering->dk->expressions, rows);

@@ -57,7 +57,7 @@ static const struct rowset *kept_rows(struct lowering *lowering, const struct ro
         .kind = ROWS_FILTER,
         .npartitions = probe->npartitions,
         .index_type = probe->index_type,
-        .index_name = probe->index_name,
+        .index_fields = probe->index_fields,
         .left = probe,
         .column = compare_with_zero(lowering, keeps_matches ? "ge" : "lt", key_ids(lowering, rows)),
     };

@@ -58,7 +58,7 @@ static const struct rowset *filter_candidates(struct lowering *lowering, const s
     struct rowset filter = {.kind = ROWS_FILTER,
                             .npartitions = frame->rows->npartitions,
                             .index_type = frame->rows->index_type,
-                            .index_name = frame->rows->index_name,
+                            .index_fields = frame->rows->index_fields,
                             .left = frame->rows,
                             .column = col_intern(lowering->dk->expressions, &mask)};
     return filter.column ? rowset_intern(lowering->dk->expressions, &filter) : NULL;

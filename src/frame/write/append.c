@@ -2,6 +2,7 @@
 
 #include "column/levels.h"
 #include "column/nullable.h"
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 
 /* ---- keys ---- */
@@ -79,8 +80,8 @@ dk_status append_check_keys(const struct dataset_file *file, const struct parque
 
 static const char *name_in_file(struct arena *arena, const char *name)
 {
-    char room[LEVELS_SHOWN_MAX];
-    return arena_strdup(arena, name ? levels_shown(name, room) : "0");
+    char room[LABEL_SHOWN_MAX];
+    return arena_strdup(arena, name ? label_shown(name, room) : "0");
 }
 
 /* A level whose name is taken is stored like an unnamed one. Returns how many names are left. */
@@ -101,23 +102,19 @@ static size_t drop_renamed_levels(const char **names, size_t ncolumns, size_t co
 static dk_status list_names(dk_frame frame, bool no_index, struct arena *arena, dk_names *out)
 {
     const struct dk_expression *expression = frame.expression;
-    const char *index_name = no_index ? NULL : expression->rows->index_name;
-    struct level levels[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(index_name, levels);
+    struct index_fields index = no_index ? INDEX_UNNAMED : expression->rows->index_fields;
     size_t count = 0;
-    const char **names =
-        arena_alloc(arena, ((size_t)expression->ncolumns + ROW_KEY_MAX) * sizeof(*names));
+    const char **names = arena_alloc(
+        arena, ((size_t)expression->ncolumns + (size_t)index.nlevels + 1) * sizeof(*names));
     if (!names)
         return DK_ENOMEM;
     for (int32_t i = 0; i < expression->ncolumns; i++)
         names[count++] = name_in_file(arena, expression->names[i]);
-    if (index_name && !nlevels)
-        names[count++] = name_in_file(arena, index_name);
-    for (int32_t i = 0; i < nlevels; i++) {
-        if (!levels[i].name)
-            continue;
-        const char *name = arena_text(arena, levels[i].name, levels[i].nbytes);
-        names[count++] = name ? name_in_file(arena, name) : NULL;
+    if (index.name)
+        names[count++] = name_in_file(arena, index.name);
+    for (int32_t i = 0; i < index.nlevels; i++) {
+        if (index.levels[i].name)
+            names[count++] = name_in_file(arena, index.levels[i].name);
     }
     for (size_t i = 0; i < count; i++) {
         if (!names[i])
@@ -224,7 +221,7 @@ static dk_status check_divisions(dk_frame frame, const char *path, dk_error *err
 {
     const struct rowset *rows = frame.expression->rows;
     dk_table *now = NULL, *old = NULL;
-    if (levels_read(rows->index_name, NULL) || type_is_foreign(rows->index_type))
+    if (rows->index_fields.nlevels || type_is_foreign(rows->index_type))
         return DK_OK;
     DK_TRY(dk_frame_divisions(frame, &now, err));
     if (!now)

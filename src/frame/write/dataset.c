@@ -114,7 +114,8 @@ static dk_status place_keys(struct building *building, dk_error *err)
         if (!are_keys[i])
             names[nvalues++] = expression->names[i];
     }
-    if (!nvalues && (building->plan.file.no_index || !expression->rows->index_name))
+    if (!nvalues &&
+        (building->plan.file.no_index || index_is_unnamed(expression->rows->index_fields)))
         return error_set(err, DK_EINVAL, "No data left to save outside partition columns");
     memmove(names + nvalues, names + count, keys.count * sizeof(*names));
     building->frame = pick_columns(building->frame, (dk_names){names, count});

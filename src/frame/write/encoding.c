@@ -30,12 +30,13 @@ static dk_status with_index(const struct write_job *job, dk_table *rows, dk_tabl
 {
     const struct write_plan *plan = &job->plan;
     if (plan->file.no_index || (plan->is_numbered && !rows->index)) {
-        const char *name = plan->file.no_index ? NULL : rows->index_name;
-        return table_relabel(rows, 0, name, NULL, out) == DK_OK ? DK_OK : error_nomem(err);
+        struct index_fields fields = plan->file.no_index ? INDEX_UNNAMED : rows->index_fields;
+        return table_relabel(rows, 0, fields, NULL, out) == DK_OK ? DK_OK : error_nomem(err);
     }
     struct column *index = table_index_column(rows);
-    const char *name = rows->index_name ? rows->index_name : plan->index_name;
-    dk_status status = index ? table_relabel(rows, 0, name, index, out) : DK_ENOMEM;
+    struct index_fields fields =
+        index_is_unnamed(rows->index_fields) ? index_named(plan->index_name) : rows->index_fields;
+    dk_status status = index ? table_relabel(rows, 0, fields, index, out) : DK_ENOMEM;
     column_unref(index);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }

@@ -95,9 +95,9 @@ dk_status folders_write(struct write_job *job, dk_table *table, folder_writer *w
     int32_t nkeys = (int32_t)job->plan.keys.count;
     struct key_groups groups;
     DK_TRY(key_groups_find(table, nkeys, &job->arena, &groups, err));
-    if (table_new(table->memory, table->nrows, table->ncolumns - nkeys,
-                  (const char *const *)table->names, table->columns, table->index_name,
-                  table->index, false, &splitting.values) != DK_OK)
+    if (table_new_indexed(table->memory, table->nrows, table->ncolumns - nkeys,
+                          (const char *const *)table->names, table->columns, table->index_fields,
+                          table->index, false, &splitting.values) != DK_OK)
         return error_nomem(err);
     dk_status status = DK_OK;
     for (int64_t i = 0, begin = 0; i < groups.count && status == DK_OK; begin = groups.ends[i++])

@@ -1,6 +1,5 @@
 #include "frame/write/precisions.h"
 
-#include "column/levels.h"
 #include "frame/expr/logical.h"
 #include "frame/write/tasks.h"
 #include "graph/value.h"
@@ -34,10 +33,9 @@ static bool has_precision(dk_type type)
 
 static bool index_has_precision(const struct rowset *rows)
 {
-    struct level levels[ROW_KEY_MAX];
     bool has = has_precision(rows->index_type);
-    for (int32_t i = levels_read(rows->index_name, levels); i-- > 0;)
-        has |= has_precision(levels[i].type);
+    for (int32_t i = 0; i < rows->index_fields.nlevels; i++)
+        has |= has_precision(rows->index_fields.levels[i].type);
     return has;
 }
 

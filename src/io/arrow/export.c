@@ -313,7 +313,7 @@ static dk_status export_table(const dk_table *table, int32_t nlevels, bool is_ta
 static dk_status export_with_levels(dk_table *table, bool is_taken, struct ArrowSchema *schema,
                                     struct ArrowArray *array, dk_error *err)
 {
-    int32_t nlevels = levels_read(table->index_name, NULL);
+    int32_t nlevels = table->index_fields.nlevels;
     dk_table *flat = table, *named = NULL;
     schema->release = NULL;
     array->release = NULL;

@@ -180,7 +180,7 @@ static dk_status export_column(struct memory *memory, const struct column *colum
 
 static const char *index_name(const dk_table *table)
 {
-    return table->index_name ? table->index_name : ARROW_UNNAMED_INDEX;
+    return table->index_fields.name ? table->index_fields.name : ARROW_UNNAMED_INDEX;
 }
 
 static dk_status fill_children(struct exported_schema *exported, const dk_table *table,

@@ -101,8 +101,7 @@ static void put_index_last(struct import *import)
 static int32_t count_levels(const struct import *import, const char *metadata)
 {
     int32_t nlevels = arrow_metadata_number(metadata, ARROW_KEY_LEVELS);
-    bool is_possible =
-        import->index < 0 && nlevels <= ROW_KEY_MAX && (size_t)nlevels <= import->ncolumns;
+    bool is_possible = import->index < 0 && (size_t)nlevels <= import->ncolumns;
     return is_possible ? nlevels : 0;
 }
 

@@ -13,6 +13,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/annotation.h"
 #include "column/logical/wide_time.h"
+#include "column/types/label.h"
 #include "io/csv.h"
 #include "io/csv/float.h"
 #include "io/csv/float_repr.h"
@@ -260,7 +261,7 @@ char csv_finer_precision(char a, char b)
 dk_status csv_find_precisions(const dk_table *table, bool no_index, struct text *out, dk_error *err)
 {
     dk_table *flat = NULL;
-    if (!no_index && levels_read(table->index_name, NULL))
+    if (!no_index && table->index_fields.nlevels)
         DK_TRY(levels_spread(table, "", true, &flat, err));
     else if (!no_index)
         text_putc(out, table->index ? precision_of(table->index) : '-');
@@ -298,13 +299,14 @@ static dk_status add_field(struct printer *printer, struct column *column, dk_er
 
 static void put_header(struct printer *printer, const dk_table *table, bool with_index)
 {
-    char room[LEVELS_SHOWN_MAX];
+    char room[LABEL_SHOWN_MAX];
     if (with_index) {
-        const char *name = table->index_name ? levels_shown(table->index_name, room) : "";
+        const char *name =
+            table->index_fields.name ? label_shown(table->index_fields.name, room) : "";
         put_text(printer, name, strlen(name));
     }
     for (int32_t i = 0; i < table->ncolumns; i++) {
-        const char *name = table->names[i] ? levels_shown(table->names[i], room) : "0";
+        const char *name = table->names[i] ? label_shown(table->names[i], room) : "0";
         if (i || with_index)
             put_character(printer, printer->separator);
         put_text(printer, name, strlen(name));
@@ -372,7 +374,7 @@ dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *option
 {
     static const dk_to_csv_options DEFAULTS = {0};
     const dk_to_csv_options *given = options ? options : &DEFAULTS;
-    if (!given->no_index && levels_read(table->index_name, NULL))
+    if (!given->no_index && table->index_fields.nlevels)
         return format_levels(table, given, with_header, precisions, out, err);
     const char *missing = given->na_rep ? given->na_rep : "";
     struct printer printer = {.out = out,

@@ -7,12 +7,12 @@
 #include "base/plain.h"
 #include "base/utf8.h"
 #include "column/kernels/temporal/datetime.h"
-#include "column/levels.h"
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 #include "column/logical/wide_time.h"
 #include "column/nested/annotation.h"
 #include "column/nested/convert.h"
+#include "column/types/label.h"
 #include "io/csv/float_repr.h"
 #include "io/target.h"
 
@@ -347,14 +347,14 @@ static void put_value(struct printer *printer, const struct field *field, int64_
     }
 }
 
-static const char *name_of(const dk_table *rows, int32_t i, char room[LEVELS_SHOWN_MAX])
+static const char *name_of(const dk_table *rows, int32_t i, char room[LABEL_SHOWN_MAX])
 {
-    return rows->names[i] ? levels_shown(rows->names[i], room) : "0";
+    return rows->names[i] ? label_shown(rows->names[i], room) : "0";
 }
 
 static dk_status put_rows(struct printer *printer, const dk_table *rows, dk_error *err)
 {
-    char room[LEVELS_SHOWN_MAX];
+    char room[LABEL_SHOWN_MAX];
     for (int64_t row = 0; row < rows->nrows; row++) {
         for (int32_t i = 0; i < rows->ncolumns; i++) {
             const struct field *field = &printer->fields[i];
@@ -373,7 +373,7 @@ static dk_status put_rows(struct printer *printer, const dk_table *rows, dk_erro
 static dk_status describe(struct printer *printer, const dk_table *rows, struct arena *arena,
                           dk_error *err)
 {
-    char room[LEVELS_SHOWN_MAX];
+    char room[LABEL_SHOWN_MAX];
     for (int32_t i = 0; i < rows->ncolumns; i++) {
         const char *name = name_of(rows, i, room);
         struct field *field = &printer->fields[i];

@@ -2,6 +2,7 @@
 #include "column/logical/values.h"
 #include "column/nested/annotation.h"
 #include "column/nested/values.h"
+#include "column/types/label.h"
 #include "io/index_names.h"
 #include "io/parquet/write.h"
 
@@ -29,10 +30,9 @@ static dk_status find_columns(struct parquet_columns *columns)
         return DK_ENOMEM;
     for (size_t i = 0; i < count; i++) {
         bool is_index = i == (size_t)table->ncolumns;
-        const char *name = is_index ? table->index_name : table->names[i];
+        const char *name = is_index ? table->index_fields.name : table->names[i];
         const struct column *column = is_index ? table->index : table->columns[i];
-        name =
-            name ? levels_shown(name, columns->names[i]) : (is_index ? "__index_level_0__" : "0");
+        name = name ? label_shown(name, columns->names[i]) : (is_index ? "__index_level_0__" : "0");
         columns->views[i] = column->view;
         columns->all[i] = (struct parquet_out_column){.name = name, .values = &columns->views[i]};
         columns->all[i].logical = column->annotation ? column_logical_type(column) : 0;
@@ -87,9 +87,9 @@ static dk_status find_dates(struct parquet_columns *columns, const char *nullabl
     dk_table *given = columns->table, *copy = NULL;
     if (!nullables || !strpbrk(nullables, "dD"))
         return DK_OK;
-    DK_TRY(table_new(given->memory, given->nrows, given->ncolumns,
-                     (const char *const *)given->names, given->columns, given->index_name,
-                     given->index, given->is_series, &copy));
+    DK_TRY(table_new_indexed(given->memory, given->nrows, given->ncolumns,
+                             (const char *const *)given->names, given->columns, given->index_fields,
+                             given->index, given->is_series, &copy));
     dk_table_unref(given);
     columns->table = copy;
     for (int32_t i = 0; i <= copy->ncolumns && nullables[i]; i++)
@@ -101,8 +101,8 @@ static dk_status find_dates(struct parquet_columns *columns, const char *nullabl
 dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
                                const char *nullables, dk_error *err)
 {
-    *columns = (struct parquet_columns){.memory = table->memory,
-                                        .nlevels = levels_read(table->index_name, NULL)};
+    *columns =
+        (struct parquet_columns){.memory = table->memory, .nlevels = table->index_fields.nlevels};
     arena_init(&columns->arena, table->memory);
     if (columns->nlevels)
         DK_TRY(levels_spread(table, "__index_level_#__", false, &columns->table, err));

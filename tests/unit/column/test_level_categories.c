@@ -18,9 +18,8 @@ static struct column *make_level(struct memory *memory, bool is_ordered)
 
 static dk_status round_trip(struct memory *memory)
 {
-    struct column *level = make_level(memory, true), *found = NULL;
-    struct level levels[ROW_KEY_MAX];
-    dk_table *flat = NULL, *indexed = NULL;
+    struct column *level = make_level(memory, true);
+    dk_table *flat = NULL, *spread = NULL, *indexed = NULL;
     dk_status status = DK_ENOMEM;
     if (level)
         status =
@@ -28,15 +27,16 @@ static dk_status round_trip(struct memory *memory)
     if (status == DK_OK)
         status = levels_gather(flat, 1, &indexed);
     if (status == DK_OK) {
-        assert_int_equal(levels_read(indexed->index_name, levels), 1);
-        status = levels_columns(indexed, levels, 1, &found, NULL);
+        assert_int_equal(indexed->index_fields.nlevels, 1);
+        status = dk_table_index_levels(indexed, &spread, NULL);
     }
     if (status == DK_OK) {
+        const struct column *found = spread->columns[0];
         assert_rows(&found->view, "z a -");
         assert_rows(&found->dictionary->view, "z \1 a");
         assert_true(found->dictionary->is_ordered);
     }
-    column_unref(found);
+    dk_table_unref(spread);
     dk_table_unref(indexed);
     dk_table_unref(flat);
     column_unref(level);

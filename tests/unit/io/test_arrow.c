@@ -470,7 +470,7 @@ static void test_round_trip(void **state)
     assert_ptr_equal(array.children[DK_INT64]->buffers[1], table->columns[DK_INT64]->view.data);
     assert_int_equal(arrow_import(memory, &schema, &array, "fruit", &back, NULL), DK_OK);
     assert_int_equal(back->ncolumns, DK_TYPE_COUNT);
-    assert_string_equal(back->index_name, "fruit");
+    assert_string_equal(dk_table_index_name(back), "fruit");
     for (int i = 0; i < DK_TYPE_COUNT; i++) {
         assert_string_equal(back->names[i], table->names[i]);
         assert_same_rows(&table->columns[i]->view, &back->columns[i]->view);

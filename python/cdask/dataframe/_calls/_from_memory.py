@@ -4,7 +4,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi, _context
-from ..._conversion import _arrow, _carried, _logical, _nested
+from ..._conversion import _arrow, _axes, _carried, _logical, _nested
 from ..._conversion._date32 import with_day_counts
 from ..._binding._lifetime import Lazy
 from ..._support._pandas_versions import is_str
@@ -123,10 +123,9 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     made = with_known_missing(made, data)
     made = made if labels is None else with_type_of_labels(made, labels)
     made = made if chunksize is None else in_full_chunks(made, data.index, chunksize)
-    axis = data.columns.name if isinstance(data, pd.DataFrame) else None
-    made = made if axis is None else made._with_name_of_columns(axis)
+    made = _axes.with_columns_like(made, data.columns) if data.ndim == 2 else made
     if isinstance(data.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and data.index.freq is not None:
-        made._step = made._handle, data.index.freq
+        made = _axes.with_property(made, _axes.FREQUENCY, data.index.freq)
     return made
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from ... import _abi
-from ..._conversion import _labels
+from ..._conversion import _axes, _labels
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_frame
 from ._arguments import label_list
@@ -70,5 +70,4 @@ def named_like(frame: Any, rows: Any) -> Any:
     """The opposite of numbered()."""
     if not hasattr(rows, "columns"):
         return frame[frame._names()[0]].rename(rows.name)
-    made = labelled(columns_of(frame), rows._names())
-    return rows._like(_abi.dk_select(made._frame, label_list(rows._names())))
+    return _axes.with_axis_of(labelled(columns_of(frame), rows._names()), rows)

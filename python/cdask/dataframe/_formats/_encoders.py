@@ -226,7 +226,7 @@ class ArrowEncoder(MapEncoder):
 
     def __init__(self, rows: Any, given: pa.Schema, stored: dict[str, pa.DataType]) -> None:
         super().__init__(rows, given, stored, notes_dtypes=True)
-        all_types, self.axis = types_with_labels(rows), getattr(rows, "_axis", None)
+        all_types = types_with_labels(rows)
         self.columns = {str(name): declared_type(of) for name, of in zip(self.names, all_types)}
         self.levels = [declared_type(of) for of in all_types[len(self.names):]]
         self.fields = {field.name: field for field in given}
@@ -234,7 +234,6 @@ class ArrowEncoder(MapEncoder):
     def table_of(self, part: Any) -> pa.Table:
         """The library gives a RangeIndex where no index is to be written."""
         rows = with_intervals(part.to_frame() if isinstance(part, pd.Series) else part, self.objects)
-        rows = rows if self.axis is None else rows.rename_axis(columns=self.axis)
         table = table_beside_keys(rows, [name for name in rows.index.names if name in self.names and name not in rows.columns])
         declared = [*(self.columns.get(name) for name in table.column_names[:rows.shape[1]]), *self.levels]
         for i, (field, of) in enumerate(zip(table.schema, declared)):

@@ -14,6 +14,7 @@ import pyarrow as pa
 from ... import _abi, _context
 from ..._binding._ignored import warn_of_unused, without_ignored
 from ..._binding._warnings import Told
+from ..._conversion import _axes
 from ..._conversion._labels import listed
 from .._calls._arguments import name_list, refuse
 from .._expression._kinds import new_frame
@@ -161,7 +162,7 @@ def selected(dataset: Dataset, columns: str | Sequence[str] | None, index: Any, 
     df = with_asked_dtypes(with_backend(df, dtype_backend), schema, labels, arrow_to_pandas)
     df = with_index_of(df, levels) if levels else df
     df = without_unnamed_index(df, schema) if index is False and wanted is None else df
-    df = df if (axis := name_of_columns(schema)) is None else df._with_name_of_columns(axis)
+    df = _axes.with_names(df, [name_of_columns(schema)])
     if isinstance(columns, str):
         return df[columns]
     return df if wanted is None or list(df.columns) == wanted else df[wanted]

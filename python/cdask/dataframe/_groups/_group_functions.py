@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ... import _abi, _tasks
+from ..._conversion import _axes
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import columns_of as split_columns
@@ -73,8 +74,7 @@ def with_shifted_index(groups: Any, periods: int, freq: Any, **options: Any) -> 
         return with_labels(named_like(groups._rows, columns), lambda _: moved)
     columns = SortedGroups(groups, split_columns(groups._rows)).columns
     made = named_like(groups._rows, columns).shift(periods, freq=freq, **options)
-    made._freq = freq  # which the result has if its index still follows it
-    return made
+    return _axes.with_property(made, _axes.FREQUENCY, freq)
 
 
 def ranks_of_groups(groups: Any) -> Any:

@@ -9,7 +9,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._binding._lifetime import Lazy
-from ..._conversion import _labels
+from ..._conversion import _axes, _labels
 from ..._support._pandas_versions import IS_PANDAS_2, is_str
 from .._calls._gaps import with_new_gaps
 from .._calls._level_words import in_order_like, remember
@@ -208,7 +208,9 @@ def in_order_of_appearance(groups: Any, made: Any, of_nothing: list[Any]) -> Any
 
 
 def named_like(made: Any, columns: list[Any]) -> Any:
-    return columns[0].rename(made.name) if isinstance(made, SeriesBase) else side_by_side(columns, made._names())
+    if isinstance(made, SeriesBase):
+        return columns[0].rename(made.name)
+    return _axes.with_axis_of(side_by_side(columns, made._names()), made)
 
 
 def strings_of(column: Any) -> Any:

@@ -73,8 +73,6 @@ class Partitioned(Collection):
             return new_collection("multi-index", _abi.dk_select(rows._frame, name_list([])))
         labels = new_collection("index", _abi.dk_index(self._frame))
         labels._owner = self
-        handle, step = getattr(self, "_step", (None, None))
-        labels._distance = step if handle is self._handle else None
         return labels
 
     @index.setter

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _arrow, _carried, _labels
+from ..._conversion import _arrow, _axes, _carried, _labels
 from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from .._calls._arguments import label_list, name_list, operand
 from .._calls._from_memory import from_pandas
@@ -30,10 +30,11 @@ if TYPE_CHECKING:
 EXACT_AGGREGATES = ("sum", "count", "min", "max", "first", "last", "nunique")
 
 
-def named(values: pd.Index) -> list[Any]:
-    """How the columns of these values are called: as they are, but periods and intervals by their text."""
-    values = values.astype(object).where(values.notna(), float("nan")) if values.hasnans else values
-    return [value if isinstance(value, str) or _labels.is_value(value) else str(value) for value in values]
+def named(made: Any, values: pd.Index, name: Any) -> Any:
+    """`made`, whose columns are those of these values, with them as their labels."""
+    labels = values.astype(object).where(values.notna(), float("nan")) if values.hasnans else values
+    made = _axes.with_names(made._renamed(labels), [name])
+    return made if values.dtype == object else _axes.with_columns_like(made, values.rename(name))
 
 
 def in_group_order(objects: pd.Series) -> pd.Series:
@@ -76,9 +77,7 @@ def spread(series: Any, rest: list[Any], key: Any, values: pd.Index, fill_value:
         fill = operand(fill_value) if has_literals else rowwise(filled, cell_values, fill_value, meta=series._example())
         options.fill_value = fill._frame
     made = type(cells)(_abi.dk_pivot(cell_values._frame, cell_keys._frame, options))
-    made = made._renamed(named(values))._with_name_of_columns(key.name)
-    made._axis_type = values.dtype if isinstance(values, (pd.PeriodIndex, pd.DatetimeIndex, pd.TimedeltaIndex)) else None
-    return made
+    return named(made, values, key.name)
 
 
 def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = True, *, is_sorted: bool = False) -> DataFrame:
@@ -94,14 +93,13 @@ def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = T
     known = categories_of_levels(series._frame)
     values, dtype = keys_of_columns(chosen, only_used=at in known)  # categories without rows get no column
     made = spread(series, [one for i, one in enumerate(levels) if i != at], chosen, values, fill_value, is_sorted)
-    made._axis_type = dtype if at in known else made._axis_type
-    return made  # type: ignore[no-any-return]
+    return _axes.with_property(made, _axes.DTYPE, dtype) if at in known else made  # type: ignore[no-any-return]
 
 
 def keys_named(df: Any, given: Any, what: str) -> list[Hashable]:
     """The columns or levels of the index that `given` names.   Errors: ValueError."""
     known = {*df._names(), *(level.name for level in levels_of(df))}
-    names = [_labels.meant(name, known) for name in _labels.listed(given)]
+    names = [_labels.meant(name, known) for name in _labels.listed(given, df)]
     for name in names:
         if not isinstance(name, Hashable) or name not in known:
             raise ValueError(f"'{what}' must be the name of an existing column, not {name!r}")
@@ -148,7 +146,7 @@ def plain_table(df: Any, rows: list[Hashable], across: Hashable, values: Hashabl
         options.fill_value = fill._frame
     made = _abi.dk_pivot_table(df._frame, label_list(rows), _labels.encoded(across), _labels.encoded(values), aggfunc.encode(),
                                options)
-    return type(df)(made)._renamed(named(found))._with_name_of_columns(across)
+    return named(type(df)(made), found, across)
 
 
 def pivot_table(df: DataFrame, index: Any = None, columns: Any = None, values: Any = None, aggfunc: Any = "mean",

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _labels
+from ..._conversion import _axes
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._native import size_of
 from .._expression._collections import Collection
@@ -87,7 +87,8 @@ class Properties(Collection):
             index, columns = (index, mapper) if axis in (1, "columns") else (mapper, columns)
         if not hasattr(rows, "columns"):
             return rows if index is NOT_GIVEN else rows.to_frame("0").rename_axis(index)["0"].rename(rows.name)
-        made = rows if columns is NOT_GIVEN else rows._with_name_of_columns(columns)
+        made = rows if columns is NOT_GIVEN else _axes.with_names(rows, pd.DataFrame(columns=rows.columns).rename_axis(
+            columns=columns).columns.names)
         if index is NOT_GIVEN:
             return made
         levels = levels_of(made)
@@ -340,7 +341,7 @@ class FrameProperties(Collection):
         -------
         pandas.Index
         """
-        return _labels.columns_of(self._names())
+        return _axes.columns_of(self._frame, self._names())
 
     def __dataframe__(self, nan_as_null: bool = False, allow_copy: bool = True) -> Any:
         """The values, which are computed, for libraries that know the protocol of this name."""

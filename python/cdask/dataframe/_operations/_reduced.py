@@ -6,11 +6,11 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _carried, _logical
+from ..._conversion import _axes, _carried, _logical
 from .._calls._from_memory import from_pandas
 from .._calls._gaps import as_numbers
 from .._calls._same_rows import columns_of, side_by_side
-from .._expression._kinds import new_row, new_scalar
+from .._expression._kinds import RowBase, new_row, new_scalar
 from .._functions._gather import gathered, with_all_rows
 from .._functions._methods import Method
 from ._logical_methods import lacks_kernels
@@ -26,9 +26,7 @@ def reduced(rows: Any, name: str) -> Any:
         made = one_row({column: reduced(rows[column], name) for column in rows._names()})
     else:
         made = statistic(rows, name)
-    if getattr(rows, "_axis", None) is not None:
-        made._axis = rows._axis
-    return made
+    return _axes.with_axis_of(made, rows) if isinstance(made, RowBase) else made
 
 
 def one_row(columns: dict[str, Any]) -> Any:

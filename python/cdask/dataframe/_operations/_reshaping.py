@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ..._binding._ignored import warn_of_unused
-from ..._conversion import _carried, _labels
+from ..._conversion import _axes, _carried, _labels
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._expression._collections import Collection
 from .._functions._mapped import with_divisions_of
@@ -116,7 +116,7 @@ def get_dummies(data: Any, prefix: Any = None, prefix_sep: str = "_", dummy_na: 
         found: dict[Any, pd.Index] = {None: values_of(data)}
         made = rowwise(indicated, data, found, options, meta=indicated(without_values(data._example(), found), found, options))
         if data.dtype == "category" and not prefix:
-            made._axis_type = pd.CategoricalDtype(found[None], data.cat.ordered)
+            return _axes.with_property(made, _axes.DTYPE, pd.CategoricalDtype(found[None], data.cat.ordered))
         return made
     chosen = columns
     if chosen is None:

@@ -167,13 +167,3 @@ def span_of(key: Any, dtype: Any) -> tuple[int, int]:
         return meant.asfreq(dtype.freq, "S").ordinal, meant.asfreq(dtype.freq, "E").ordinal
     except ValueError as problem:
         raise TypeError(f"{key!r} is not a valid value for an index of {dtype}: {problem}") from None
-
-
-def with_freq(value: Any, freq: Any) -> Any:
-    """A computed object whose times are marked as so far from each other, if they are: rows may have been left out since."""
-    if isinstance(value.index, pd.DatetimeIndex):
-        try:
-            value.index.freq = freq
-        except Exception:  # a ValueError, or pytz's own for a day without midnight
-            pass
-    return value

@@ -11,7 +11,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi, _tasks
-from ..._conversion import _arrow, _carried, _labels, _logical, _nested
+from ..._conversion import _arrow, _axes, _carried, _labels, _logical, _nested
 from ..._conversion._date32 import as_date32, as_dates, is_date_type
 from .._expression._index_levels import kinds_of_levels, levels_of
 from ._arrow_backed import (
@@ -57,8 +57,8 @@ def without_index(frame: pd.DataFrame) -> pd.DataFrame:
 class Restored:
     """Gives the columns of a pandas object, which are at these places, and the levels of its index their types again."""
 
-    def __init__(self, columns: dict[int, Any], levels: dict[int, Any]) -> None:
-        self.columns, self.levels = columns, levels
+    def __init__(self, columns: dict[int, Any], levels: dict[int, Any], axes: _axes.Axes | None = None) -> None:
+        self.columns, self.levels, self.axes = columns, levels, axes
 
     def __call__(self, thing: Any) -> Any:
         if self.levels:  # first, because pandas looks attributes up in an index of strings, which stored decimals are not
@@ -70,7 +70,7 @@ class Restored:
                     for i, (_, column) in enumerate(without_index(thing).items())]
             index, names, thing = thing.index, thing.columns, pd.concat(dict(enumerate(made)), axis=1)
             thing.index, thing.columns = index, names
-        return thing
+        return self.axes(thing) if self.axes else thing
 
     def labels(self, index: Any) -> Any:
         if not isinstance(index, pd.MultiIndex):
@@ -88,7 +88,8 @@ def restored_by(frame: Any, dtype_of: Callable[[int], Any]) -> Restored | None:
     kinds = [_abi.dk_frame_column_dtype(frame, i) for i in range(_abi.dk_frame_ncolumns(frame))]
     columns, levels = ({i: dtype for i, kind in enumerate(some) if (dtype := dtype_of(kind)) is not None}
                        for some in (kinds, kinds_of_levels(frame)))
-    return Restored(columns, levels) if columns or levels else None
+    axes = _axes.axes_of(frame)
+    return Restored(columns, levels, axes) if columns or levels or axes else None
 
 
 def restoring(frame: Any, for_user: bool = False) -> Restored | None:
@@ -190,7 +191,8 @@ def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
         elif _carried.is_carried(of) and not _logical.name_of(of) and not _nested.name_of(of):
             column = table.column(i).to_pandas().rename(table.column_names[i])
             table = table.set_column(i, table.column_names[i], _carried.in_arrow(column, of))
-    names = [_labels.without_number(name)[0] for name in table.column_names]
+    names = [_labels.shown(_labels.without_number(name)[0]) if _labels.DIGEST in name else _labels.without_number(name)[0]
+             for name in table.column_names]
     return table.rename_columns(names) if names else table  # pyarrow would forget the number of rows
 
 

@@ -10,7 +10,7 @@ import pandas as pd
 from pandas.tseries import offsets
 
 from ... import _abi
-from ..._conversion import _logical
+from ..._conversion import _axes, _logical
 from .._calls._same_rows import beside, columns_of, side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import SeriesBase
@@ -289,7 +289,7 @@ class Resampler(GroupBy):
         if self._keys:
             ncolumns = 1 if isinstance(made, SeriesBase) else len(made._names())
             made = self._with_bins(made, Constants(of_nothing or [None] * ncolumns))
-        made._freq = offset_of(self._options["bins"].rule)
+        made = _axes.with_property(made, _axes.FREQUENCY, offset_of(self._options["bins"].rule))
         return GroupBy._of_functions(self, made, None)
 
     def _with_bins(self, made: Any, nothing: Callable[[], list[Any]]) -> Any:

@@ -249,9 +249,9 @@ dk_status category_plain_table(dk_table *table, dk_table **out)
     for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++)
         status = plain_column(table->columns[i], &columns[i]);
     if (status == DK_OK)
-        status = table_new(table->memory, table->nrows, table->ncolumns,
-                           (const char *const *)table->names, columns, table->index_name, index,
-                           table->is_series, out);
+        status = table_new_indexed(table->memory, table->nrows, table->ncolumns,
+                                   (const char *const *)table->names, columns, table->index_fields,
+                                   index, table->is_series, out);
     for (int32_t i = 0; columns && i < table->ncolumns; i++)
         column_unref(columns[i]);
     column_unref(index);

@@ -172,8 +172,8 @@ dk_status radix_partition(const dk_table *table, const uint32_t *parts, int32_t 
     if (status == DK_OK && table->index)
         status = scatter_column(memory, &table->index->view, parts, &rows, &index);
     if (status == DK_OK)
-        status = table_new(memory, table->nrows, table->ncolumns, NULL, columns, table->index_name,
-                           index, false, out);
+        status = table_new_indexed(memory, table->nrows, table->ncolumns, NULL, columns,
+                                   table->index_fields, index, false, out);
     column_unref(index);
     for (int32_t i = 0; i < table->ncolumns; i++)
         column_unref(columns[i]);

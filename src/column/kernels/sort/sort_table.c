@@ -81,10 +81,10 @@ static dk_status sort_columns(const struct sorting *sorting, int32_t nkeys,
     for (int32_t i = 0; i < ncolumns; i++)
         DK_TRY(sort_column(sorting, nkeys + i, &columns[i], err));
     DK_TRY(sort_labels(sorting, labels, &columns[ncolumns], err));
-    dk_status status = table_new(sorting->memory, sorting->nrows, ncolumns,
-                                 (const char *const *)table->names + nkeys, columns,
-                                 labels == SORTED_LABELS ? table->index_name : NULL,
-                                 columns[ncolumns], table->is_series, out);
+    dk_status status = table_new_indexed(
+        sorting->memory, sorting->nrows, ncolumns, (const char *const *)table->names + nkeys,
+        columns, labels == SORTED_LABELS ? table->index_fields : INDEX_UNNAMED, columns[ncolumns],
+        table->is_series, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 

@@ -144,7 +144,7 @@ dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, boo
     struct rowset wanted = {
         .npartitions = 1,
         .index_type = ignore_index ? DK_INT64 : expression->rows->index_type,
-        .index_name = ignore_index ? NULL : expression->rows->index_name,
+        .index_fields = ignore_index ? INDEX_UNNAMED : expression->rows->index_fields,
         .regroup = &regroup,
     };
     find_key_outputs(&regroup, numbers, places);
@@ -197,5 +197,6 @@ dk_frame dk_drop_duplicates(dk_frame frame, dk_names by, dk_keep keep, bool igno
     dk_frame key = row_key(frame, "drop_duplicates", by);
     if (key.expression->error)
         return hand_out(key);
-    return hand_out(distinct_frame(frame, key.expression->columns[0], keep, ignore_index, -1));
+    return hand_out_from(&frame, 1,
+                         distinct_frame(frame, key.expression->columns[0], keep, ignore_index, -1));
 }

@@ -168,7 +168,7 @@ static dk_frame duplicated(dk_frame frame, const struct col *key, dk_keep keep)
     struct rowset wanted = {
         .npartitions = expression->rows->npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .is_beside = true,
         .left = expression->rows,
         .regroup = &regroup,
@@ -186,5 +186,5 @@ dk_frame dk_duplicated(dk_frame frame, dk_names by, dk_keep keep)
     dk_frame key = row_key(frame, "duplicated", by);
     if (key.expression->error)
         return hand_out(key);
-    return hand_out(duplicated(frame, key.expression->columns[0], keep));
+    return hand_out_from(&frame, 1, duplicated(frame, key.expression->columns[0], keep));
 }

@@ -31,8 +31,8 @@ static dk_status find_distinct(dk_task *task, const dk_value *numbers, size_t nn
     memory_free(task->context->memory, args, nbytes);
     DK_TRY(status);
     dk_table *rows = found.as.table;
-    status =
-        table_relabel(rows, 0, rows->index_name, tables->as.table->index ? rows->index : NULL, out);
+    status = table_relabel(rows, 0, rows->index_fields,
+                           tables->as.table->index ? rows->index : NULL, out);
     dk_table_unref(rows);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }

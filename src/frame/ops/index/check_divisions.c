@@ -217,7 +217,7 @@ static dk_frame add_checks(dk_frame frame, const struct row_operator *how, const
                                     .text = name.text};
     const struct rowset wanted = {.npartitions = input->rows->npartitions,
                                   .index_type = input->rows->index_type,
-                                  .index_name = input->rows->index_name,
+                                  .index_fields = input->rows->index_fields,
                                   .table = dk_table_ref(divisions),
                                   .regroup = &regroup};
     return regroup_frame(frame.dk, &wanted, input);

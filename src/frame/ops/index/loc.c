@@ -265,7 +265,7 @@ static dk_frame choose_rows(dk_frame frame, const struct wanted_labels *wanted,
     struct rowset rows = {
         .npartitions = count,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     if (find_divisions(frame.dk->memory, chosen, wanted, &rows.table) != DK_OK)
@@ -326,12 +326,12 @@ dk_frame dk_loc(dk_frame frame, dk_frame label)
 {
     NEED_FRAMES(frame, label);
     building_begin(frame.dk);
-    return hand_out(loc(frame, label, label, true));
+    return hand_out_from(&frame, 1, loc(frame, label, label, true));
 }
 
 dk_frame dk_loc_range(dk_frame frame, dk_frame first, dk_frame last)
 {
     NEED_FRAMES(frame, first.expression ? first : frame, last.expression ? last : frame);
     building_begin(frame.dk);
-    return hand_out(loc(frame, first, last, false));
+    return hand_out_from(&frame, 1, loc(frame, first, last, false));
 }

@@ -31,7 +31,7 @@ struct word literal_word(const struct col *literal)
 
 static dk_status no_such_label(const struct end *end, dk_error *err)
 {
-    const char *name = end->rows->index_name ? end->rows->index_name : "";
+    const char *name = end->rows->index_fields.name ? end->rows->index_fields.name : "";
     const char *type = dk_type_name(end->rows->index_type);
     struct word word = literal_word(end->literal);
     if (end->is_label)
@@ -106,7 +106,7 @@ static dk_status read_end(const struct end *end, struct label *out, int64_t *uni
     *out = (struct label){.kind = label_kind_of(type)};
     if (out->kind == LABEL_NONE)
         return error_set(err, DK_ENOTSUP, "loc: index '%s' is categorical: convert it to strings",
-                         end->rows->index_name ? end->rows->index_name : "");
+                         end->rows->index_fields.name ? end->rows->index_fields.name : "");
     if (type_base(type) == DK_TIMESTAMP && given == DK_TEXT)
         return read_date(end, out, unit_ns, err);
     if (type_is_number(type))

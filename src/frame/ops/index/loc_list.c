@@ -219,7 +219,7 @@ static dk_frame choose_listed(dk_frame frame, dk_table *wanted, const dk_table *
     struct rowset rows = {
         .npartitions = 1,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     return regroup_frame(frame.dk, &rows, expression);
@@ -261,5 +261,5 @@ dk_frame dk_loc_list(dk_frame frame, const dk_table *labels)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(loc_list(frame, labels));
+    return hand_out_from(&frame, 1, loc_list(frame, labels));
 }

@@ -52,7 +52,8 @@ dk_status number_rows(dk_task *task, const dk_value *args, size_t nargs, dk_valu
         return task_wrong_arguments("frame.number", err);
     dk_table *table = args[1].as.table, *numbered = NULL;
     struct column *labels = column_range(table->memory, args[0].as.integer, table->nrows);
-    dk_status status = labels ? table_relabel(table, 0, NULL, labels, &numbered) : DK_ENOMEM;
+    dk_status status =
+        labels ? table_relabel(table, 0, INDEX_UNNAMED, labels, &numbered) : DK_ENOMEM;
     column_unref(labels);
     if (status != DK_OK)
         return error_nomem(err);
@@ -108,7 +109,7 @@ static dk_status relabel_with(dk_table *table, struct vec *positions, dk_value *
     struct column *labels = NULL;
     dk_table *numbered = NULL;
     DK_TRY(vec_freeze(positions, &labels));
-    dk_status status = table_relabel(table, 1, NULL, labels, &numbered);
+    dk_status status = table_relabel(table, 1, INDEX_UNNAMED, labels, &numbered);
     column_unref(labels);
     if (status == DK_OK)
         *result = dk_value_table(numbered);

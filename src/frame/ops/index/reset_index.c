@@ -21,13 +21,15 @@ static const char *name_level(dk_frame frame, int32_t i, int32_t nlevels, char n
 static dk_frame put_labels_first(dk_frame frame, int32_t nlevels, struct columns *columns)
 {
     const struct dk_expression *expression = frame.expression;
-    char unnamed[ROW_KEY_MAX][24];
     for (int32_t i = 0; i < nlevels; i++) {
         dk_frame level = index_level(frame, i);
+        char room[24];
+        if (!level.expression->error && !level.expression->names[0])
+            level = frame_series(frame.dk, level.expression->rows,
+                                 name_level(frame, i, nlevels, room), level.expression->columns[0]);
         if (level.expression->error)
             return level;
-        const char *name = level.expression->names[0];
-        columns->names[i] = name ? name : name_level(frame, i, nlevels, unnamed[i]);
+        columns->names[i] = level.expression->names[0];
         columns->columns[i] = level.expression->columns[0];
         if (expression->shape == SHAPE_FRAME && column_find(frame, columns->names[i]) >= 0)
             return frame_fail(frame.dk, DK_EINVAL,
@@ -80,5 +82,5 @@ dk_frame dk_reset_index(dk_frame frame, bool drop)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(reset_index(frame, drop));
+    return hand_out_from(&frame, 1, reset_index(frame, drop));
 }

@@ -25,7 +25,7 @@ dk_status label_rows(dk_task *task, const dk_value *args, size_t nargs, dk_value
     if (nargs != 1 || args[0].kind != DK_KIND_TABLE || !args[0].as.table->ncolumns)
         return task_wrong_arguments("frame.label", err);
     dk_table *table = args[0].as.table, *labelled = NULL;
-    if (table_relabel(table, 1, NULL, table->columns[0], &labelled) != DK_OK)
+    if (table_relabel(table, 1, INDEX_UNNAMED, table->columns[0], &labelled) != DK_OK)
         return error_nomem(err);
     *result = dk_value_table(labelled);
     return DK_OK;
@@ -130,7 +130,7 @@ static size_t number_plan(const struct label_plan *plan, int64_t *numbers)
 }
 
 /* `left`: the rows that the result is beside, or NULL. */
-static dk_frame labelled(dk_frame frame, const struct col *labels, const char *name,
+static dk_frame labelled(dk_frame frame, const struct col *labels, struct index_fields fields,
                          const struct label_plan *plan, const struct rowset *left, int64_t *numbers)
 {
     struct divisions_name divisions;
@@ -151,7 +151,7 @@ static dk_frame labelled(dk_frame frame, const struct col *labels, const char *n
     struct rowset wanted = {
         .npartitions = plan->npartitions,
         .index_type = labels->type,
-        .index_name = name,
+        .index_fields = fields,
         .table = dk_table_ref(plan->divisions),
         .regroup = &regroup,
         .is_beside = left != NULL,
@@ -167,7 +167,7 @@ dk_frame relabel_rows(dk_frame frame, dk_frame labels)
     int64_t numbers[1];
     if (labels.expression->error)
         return labels;
-    return labelled(frame, labels.expression->columns[0], labels.expression->names[0], &plan,
+    return labelled(frame, labels.expression->columns[0], index_fields_of_key(labels), &plan,
                     frame.expression->rows, numbers);
 }
 
@@ -204,8 +204,8 @@ static dk_frame set_index(dk_frame frame, dk_frame labels, const dk_set_index_op
     if (status == DK_OK && !numbers)
         status = error_nomem(&err);
     const struct dk_expression *series = labels.expression;
-    dk_frame made = status == DK_OK ? labelled(frame, series->columns[0], series->names[0], &plan,
-                                               NULL, numbers)
+    dk_frame made = status == DK_OK ? labelled(frame, series->columns[0],
+                                               index_fields_of_key(labels), &plan, NULL, numbers)
                                     : frame_error(frame.dk, &err);
     label_plan_deinit(&plan, memory);
     memory_free(memory, numbers, nbytes);
@@ -217,9 +217,9 @@ static dk_frame set_index(dk_frame frame, dk_frame labels, const dk_set_index_op
 static bool has_index(dk_frame frame, dk_frame labels, const dk_set_index_options *options)
 {
     const struct rowset *rows = frame.expression->rows;
-    const char *name = labels.expression->names[0];
     dk_table *divisions = NULL;
-    if (strcmp(name ? name : "", rows->index_name ? rows->index_name : "") != 0)
+    if (!token_equal(index_fields_token(index_fields_of_key(labels)),
+                     index_fields_token(rows->index_fields)))
         return false;
     if (labels.expression->columns[0] != index_column(frame.dk->expressions, rows) ||
         options->divisions || (options->npartitions && options->npartitions != rows->npartitions))
@@ -248,7 +248,9 @@ static dk_frame set_index_checked(dk_frame frame, dk_frame labels,
                           "set_index: the new index is not aligned with the frame: compute it from "
                           "the columns of this frame");
     frame = beside_frame(frame, rows);
-    labels = beside_frame(labels, rows);
+    labels =
+        frame_of_key(frame.dk, rows, index_fields_of_key(labels),
+                     beside_column(frame.dk->expressions, rows, labels.expression->columns[0]));
     if (frame.expression->error || labels.expression->error)
         return frame_nomem(frame.dk);
     return has_index(frame, labels, options) ? frame : set_index(frame, labels, options);
@@ -259,7 +261,8 @@ dk_frame dk_set_index(dk_frame frame, dk_frame labels, const dk_set_index_option
     NEED_FRAMES(frame, labels);
     static const dk_set_index_options defaults;
     building_begin(frame.dk);
-    return hand_out(set_index_checked(frame, labels, options ? options : &defaults));
+    return hand_out_from(&frame, 1,
+                         set_index_checked(frame, labels, options ? options : &defaults));
 }
 
 /* The frame without column `dropped`. */
@@ -284,6 +287,7 @@ static dk_frame without_column(dk_frame frame, int32_t dropped)
 dk_frame dk_set_index_column(dk_frame frame, const char *name, const dk_set_index_options *options)
 {
     NEED_FRAMES(frame);
+    const dk_frame given = frame;
     static const dk_set_index_options defaults;
     building_begin(frame.dk);
     if (!options)
@@ -292,5 +296,5 @@ dk_frame dk_set_index_column(dk_frame frame, const char *name, const dk_set_inde
     if (!labels.expression->error && frame.expression->shape == SHAPE_FRAME &&
         !options->keep_column)
         frame = without_column(frame, column_meant(frame, name));
-    return hand_out(set_index_checked(frame, labels, options));
+    return hand_out_from(&given, 1, set_index_checked(frame, labels, options));
 }

@@ -96,7 +96,7 @@ dk_frame dk_shift_labels(dk_frame x, int64_t periods, const char *freq)
     if (shape != SHAPE_FRAME && shape != SHAPE_SERIES)
         return hand_out(frame_fail(x.dk, DK_EINVAL, "shift works on series and frames"));
     if (read_distance(x, periods, freq, &ns, &err) != DK_OK)
-        return hand_out(frame_error(x.dk, &err));
+        return hand_out_from(&x, 1, frame_error(x.dk, &err));
     dk_frame made = shape == SHAPE_FRAME ? move_labels(x, ns) : move_labels_of_series(x, ns);
     building_end(x.dk);
     return made;

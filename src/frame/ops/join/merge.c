@@ -82,10 +82,10 @@ static enum join_labels choose_labels(const struct merge *merge, const dk_merge_
     if (!are_both) {
         const struct rowset *labelled = options->right_index ? left : right;
         rows->index_type = labelled->index_type;
-        rows->index_name = labelled->index_name;
+        rows->index_fields = labelled->index_fields;
         return options->right_index ? LABELS_LEFT : LABELS_RIGHT;
     }
-    rows->index_name = is_right(merge) ? right->index_name : left->index_name;
+    rows->index_fields = is_right(merge) ? right->index_fields : left->index_fields;
     rows->index_type = merge->compared[0]->type;
     if (merge->how == HOW_OUTER || (left->index_type != right->index_type &&
                                     !types_differ_in_sign(left->index_type, right->index_type)))
@@ -244,5 +244,6 @@ dk_frame dk_merge(dk_frame left, dk_frame right, const dk_merge_options *options
     NEED_FRAMES(left, right);
     static const dk_merge_options defaults;
     building_begin(left.dk);
-    return hand_out(merge_frames(left, right, options ? options : &defaults));
+    return hand_out_from((dk_frame[]){left, right}, 2,
+                         merge_frames(left, right, options ? options : &defaults));
 }

@@ -242,7 +242,7 @@ static dk_frame join_nearest_rows(struct merge *merge, const dk_merge_asof_optio
     struct rowset wanted = {
         .npartitions = left->npartitions,
         .index_type = has_labels ? left->index_type : DK_INT64,
-        .index_name = has_labels ? left->index_name : NULL,
+        .index_fields = has_labels ? left->index_fields : INDEX_UNNAMED,
     };
     if (has_labels && dk_frame_divisions(merge->sides[0], &wanted.table, NULL) != DK_OK)
         return frame_nomem(merge->dk);
@@ -261,5 +261,5 @@ dk_frame dk_merge_asof(dk_frame left, dk_frame right, const dk_merge_asof_option
     arena_init(&merge.arena, left.dk->memory);
     dk_frame joined = join_nearest_rows(&merge, options);
     arena_deinit(&merge.arena);
-    return hand_out(joined);
+    return hand_out_from((dk_frame[]){left, right}, 2, joined);
 }

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "column/nullable.h"
-#include "column/levels.h"
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"
@@ -50,15 +50,8 @@ static void add_side(struct merge *merge, int side)
 
 static dk_status add_suffix(struct merge *merge, struct merge_field *field, const char *suffix)
 {
-    const char *old = field->name + (*suffix && *field->name == NAME_IS_NUMBER);
-    size_t length = strlen(old), more = strlen(suffix);
-    char *name = arena_alloc(&merge->arena, length + more + 1);
-    if (!name)
-        return DK_ENOMEM;
-    memcpy(name, old, length);
-    memcpy(name + length, suffix, more + 1);
-    field->name = name;
-    return DK_OK;
+    field->name = label_with_suffix(&merge->arena, field->name, suffix);
+    return field->name ? DK_OK : DK_ENOMEM;
 }
 
 /* Tells columns apart that both sides have; the first `nleft` are those of the left one. */

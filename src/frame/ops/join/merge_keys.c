@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "column/kernels/join/align.h"
-#include "column/levels.h"
 #include "column/nested/type.h"
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/operate.h"
@@ -134,11 +134,8 @@ dk_status merge_compare_keys(struct merge *merge, dk_error *err)
 /* The level of the index that is called `name`, of those that have several; -1: there is none. */
 static int32_t find_level(const struct rowset *rows, const char *name)
 {
-    struct level levels[ROW_KEY_MAX];
-    int32_t nlevels = levels_read(rows->index_name, levels);
-    for (int32_t i = 0; i < nlevels; i++) {
-        if (levels[i].name && levels[i].nbytes == strlen(name) &&
-            memcmp(levels[i].name, name, levels[i].nbytes) == 0)
+    for (int32_t i = 0; i < rows->index_fields.nlevels; i++) {
+        if (label_equal(rows->index_fields.levels[i].name, name))
             return i;
     }
     return -1;
@@ -172,7 +169,7 @@ static dk_status find_key(struct merge *merge, int side, const char *name, struc
     int32_t level = name ? find_level(rows, name) : -1;
     if (level >= 0)
         return use_level(merge, side, level, key, err);
-    if (name && (!rows->index_name || strcmp(rows->index_name, name) != 0)) {
+    if (name && !label_equal(rows->index_fields.name, name)) {
         *err = *pick_column(frame, name).expression->error;
         return err->status;
     }

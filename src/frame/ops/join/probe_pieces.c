@@ -104,7 +104,7 @@ static dk_status copy_piece(dk_table *table, int32_t first_column, const int64_t
 {
     int64_t first = bounds[0], nrows = bounds[1] - first;
     if (nrows == table->nrows)
-        return table_relabel(table, first_column, table->index_name, table->index, out) == DK_OK
+        return table_relabel(table, first_column, table->index_fields, table->index, out) == DK_OK
                    ? DK_OK
                    : error_nomem(err);
     struct column *rows = column_range(table->memory, first, nrows);

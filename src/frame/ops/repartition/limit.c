@@ -106,7 +106,7 @@ static dk_frame limit_rows(dk_frame frame, int64_t n, int32_t npartitions)
     struct rowset wanted = {
         .npartitions = 1,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     return regroup_frame(frame.dk, &wanted, expression);
@@ -116,5 +116,5 @@ dk_frame dk_limit(dk_frame frame, int64_t n, int32_t npartitions)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(limit_rows(frame, n, npartitions));
+    return hand_out_from(&frame, 1, limit_rows(frame, n, npartitions));
 }

@@ -90,7 +90,7 @@ static dk_frame partitions_of(dk_frame frame, const int32_t *numbers, size_t cou
     struct rowset wanted = {
         .npartitions = (int32_t)count,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     struct divisions_name name;
@@ -120,7 +120,7 @@ dk_frame dk_partitions(dk_frame frame, const int32_t *numbers, size_t count)
                                        "from 0 to %d",
                                        numbers[i], npartitions - 1));
     }
-    return hand_out(partitions_of(frame, numbers, count, NULL));
+    return hand_out_from(&frame, 1, partitions_of(frame, numbers, count, NULL));
 }
 
 /* All partitions, as they are. */
@@ -162,12 +162,12 @@ dk_frame dk_with_divisions(dk_frame frame, dk_table *divisions)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(with_divisions(frame, divisions, false));
+    return hand_out_from(&frame, 1, with_divisions(frame, divisions, false));
 }
 
 dk_frame dk_with_checked_divisions(dk_frame frame, dk_table *divisions)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(with_divisions(frame, divisions, true));
+    return hand_out_from(&frame, 1, with_divisions(frame, divisions, true));
 }

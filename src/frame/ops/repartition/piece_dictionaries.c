@@ -35,8 +35,9 @@ dk_status recode_categories(dk_task *task, const dk_value *args, size_t nargs, d
     for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++)
         status = recode_column(memory, like->columns[i], table->columns[i], &columns[i]);
     if (status == DK_OK)
-        status = table_new(memory, table->nrows, table->ncolumns, (const char *const *)table->names,
-                           columns, table->index_name, table->index, table->is_series, &recoded);
+        status = table_new_indexed(memory, table->nrows, table->ncolumns,
+                                   (const char *const *)table->names, columns, table->index_fields,
+                                   table->index, table->is_series, &recoded);
     for (int32_t i = 0; columns && i < table->ncolumns; i++)
         column_unref(columns[i]);
     memory_free(memory, columns, nbytes);
@@ -94,7 +95,7 @@ dk_frame pieces_with_united_dictionaries(dk_frame pieces, const int64_t *firsts,
                                     .nnumbers = (size_t)npartitions + 1};
     const struct rowset wanted = {.npartitions = expression->rows->npartitions,
                                   .index_type = expression->rows->index_type,
-                                  .index_name = expression->rows->index_name,
+                                  .index_fields = expression->rows->index_fields,
                                   .regroup = &regroup};
     return regroup_frame(pieces.dk, &wanted, expression);
 }

@@ -36,7 +36,7 @@ dk_frame pieces_as_partitions(dk_frame pieces, const int64_t *firsts, int32_t np
     const struct rowset wanted = {
         .npartitions = npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .table = divisions,
         .regroup = &regroup,
     };
@@ -63,5 +63,5 @@ dk_frame dk_coalesce(dk_frame frame)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(coalesce(frame));
+    return hand_out_from(&frame, 1, coalesce(frame));
 }

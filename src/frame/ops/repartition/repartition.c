@@ -122,7 +122,7 @@ static dk_frame keep_whole(dk_frame frame)
     const struct rowset wanted = {
         .npartitions = 1,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .is_beside = true,
         .left = expression->rows,
         .regroup = &regroup,
@@ -153,7 +153,7 @@ dk_frame repartition_into(dk_frame frame, int32_t npartitions)
     struct rowset wanted = {
         .npartitions = npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     if (keep_divisions(frame, npartitions, &wanted.table) != DK_OK)
@@ -165,5 +165,5 @@ dk_frame dk_repartition(dk_frame frame, int32_t npartitions)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(repartition_into(frame, npartitions));
+    return hand_out_from(&frame, 1, repartition_into(frame, npartitions));
 }

@@ -130,7 +130,7 @@ dk_frame repartition_between(dk_frame frame, const dk_table *before, dk_table *a
     struct rowset wanted = {
         .npartitions = (int32_t)after->nrows - 1,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .table = dk_table_ref(after),
         .regroup = &regroup,
     };

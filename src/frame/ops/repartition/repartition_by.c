@@ -199,5 +199,5 @@ dk_frame dk_repartition_by(dk_frame frame, const dk_repartition_options *options
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(repartition_by(frame, options));
+    return hand_out_from(&frame, 1, repartition_by(frame, options));
 }

@@ -118,7 +118,7 @@ static dk_frame use_pieces(dk_frame frame, const struct vector *pieces)
     struct rowset wanted = {
         .npartitions = (int32_t)last->partition + 1,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     if (expression->rows->npartitions == 1 && (size_t)wanted.npartitions == pieces->count &&

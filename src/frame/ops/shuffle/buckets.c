@@ -16,8 +16,9 @@ dk_status rows_to_shuffle(dk_table *table, bool keeps_index, struct column *last
         for (int32_t i = 0; i < table->ncolumns; i++)
             columns[i] = table->columns[i];
         columns[table->ncolumns] = last;
-        status = table_new(table->memory, table->nrows, table->ncolumns + (last != NULL), NULL,
-                           columns, index ? table->index_name : NULL, index, false, out);
+        status = table_new_indexed(table->memory, table->nrows, table->ncolumns + (last != NULL),
+                                   NULL, columns, index ? table->index_fields : INDEX_UNNAMED,
+                                   index, false, out);
     }
     column_unref(index);
     memory_free(table->memory, columns, nbytes);

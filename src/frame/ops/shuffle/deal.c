@@ -36,7 +36,7 @@ static dk_status scatter_table(dk_table *table, const uint32_t *parts, int32_t n
                                int64_t *starts, dk_table **out)
 {
     dk_table *rest = NULL;
-    DK_TRY(table_relabel(table, 1, table->index_name, table->index, &rest));
+    DK_TRY(table_relabel(table, 1, table->index_fields, table->index, &rest));
     dk_status status = radix_partition(rest, parts, nparts, starts, out);
     dk_table_unref(rest);
     return status;
@@ -85,7 +85,7 @@ static dk_status deal(dk_table *table, bool by_place, int64_t nparts, int64_t *s
 static dk_status label_places(dk_table *table, int32_t first, int64_t partition, dk_table **out)
 {
     struct column *places = column_range(table->memory, ORDINAL(partition, 0), table->nrows);
-    dk_status status = places ? table_relabel(table, first, NULL, places, out) : DK_ENOMEM;
+    dk_status status = places ? table_relabel(table, first, INDEX_UNNAMED, places, out) : DK_ENOMEM;
     column_unref(places);
     return status;
 }
@@ -208,7 +208,7 @@ static dk_status put_back(dk_table *rows, int64_t partition, const dk_table *lik
                            (long long)rows->nrows, (long long)like->nrows);
     if (status == DK_OK)
         status = table_take(rows, 0, sources, rows->nrows, true, &taken, err);
-    if (status == DK_OK && table_relabel(taken, 0, like->index_name, like->index, out) != DK_OK)
+    if (status == DK_OK && table_relabel(taken, 0, like->index_fields, like->index, out) != DK_OK)
         status = error_nomem(err);
     dk_table_unref(taken);
     memory_free(rows->memory, sources, nbytes);
@@ -405,6 +405,7 @@ static dk_frame check_rows(dk_frame frame, const char *what)
 dk_frame dk_gather_groups(dk_frame frame, dk_frame key, bool sorted)
 {
     NEED_FRAMES(frame, key);
+    const dk_frame given = frame;
     building_begin(frame.dk);
     frame = check_rows(frame, "gather_groups");
     if (frame.expression->error)
@@ -416,13 +417,15 @@ dk_frame dk_gather_groups(dk_frame frame, dk_frame key, bool sorted)
     if (frame.expression->error)
         return hand_out(frame);
     const struct regroup regroup = {.operator= & gather_operator };
-    return hand_out(sorted ? sort_groups(frame, groups.expression->key)
-                           : gather_groups(frame, groups.expression->key, regroup));
+    return hand_out_from(&given, 1,
+                         sorted ? sort_groups(frame, groups.expression->key)
+                                : gather_groups(frame, groups.expression->key, regroup));
 }
 
 dk_frame dk_return_rows(dk_frame made, dk_frame frame)
 {
     NEED_FRAMES(made, frame);
+    const dk_frame given = made;
     building_begin(made.dk);
     made = check_rows(made, "return_rows");
     frame = check_rows(frame, "return_rows");
@@ -435,5 +438,5 @@ dk_frame dk_return_rows(dk_frame made, dk_frame frame)
                                    "return_rows: the rows do not have the index of "
                                    "gather_groups"));
     const struct regroup regroup = {.operator= & return_operator };
-    return hand_out(return_rows(made, frame.expression->rows, regroup));
+    return hand_out_from(&given, 1, return_rows(made, frame.expression->rows, regroup));
 }

@@ -77,14 +77,14 @@ static dk_status label_shares(dk_table *table, enum sorted_labels labels, bool s
                               struct shares *out)
 {
     if (labels != SORTED_LABELS)
-        return table_relabel(table, 0, NULL, NULL, &out->table);
+        return table_relabel(table, 0, INDEX_UNNAMED, NULL, &out->table);
     if (stay && count_up(table, &out->first_label)) {
         out->has_first_label = true;
-        return table_relabel(table, 0, table->index_name, NULL, &out->table);
+        return table_relabel(table, 0, table->index_fields, NULL, &out->table);
     }
     struct column *index = table_index_column(table);
     dk_status status =
-        index ? table_relabel(table, 0, table->index_name, index, &out->table) : DK_ENOMEM;
+        index ? table_relabel(table, 0, table->index_fields, index, &out->table) : DK_ENOMEM;
     column_unref(index);
     return status;
 }

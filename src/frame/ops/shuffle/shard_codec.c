@@ -70,8 +70,9 @@ static dk_status drop_repeats(struct arena *arena, dk_table *table, struct unrep
     }
     uint32_t source = index ? find_equal(columns, count, index) : count;
     out->sources[ncolumns] = source < count ? source : OWN_INDEX;
-    return table_new(table->memory, table->nrows, (int32_t)count, NULL, columns, table->index_name,
-                     source < count ? NULL : index, false, &out->table);
+    return table_new_indexed(table->memory, table->nrows, (int32_t)count, NULL, columns,
+                             table->index_fields, source < count ? NULL : index, false,
+                             &out->table);
 }
 
 /* ---- encoding ---- */
@@ -330,8 +331,8 @@ static dk_status restore_repeats(const dk_table *table, struct cursor sources, u
             status = DK_EPARSE;
     }
     if (status == DK_OK)
-        status = table_new(table->memory, table->nrows, (int32_t)ncolumns, NULL, columns,
-                           table->index_name, columns[ncolumns], false, out);
+        status = table_new_indexed(table->memory, table->nrows, (int32_t)ncolumns, NULL, columns,
+                                   table->index_fields, columns[ncolumns], false, out);
     memory_free(table->memory, columns, nbytes);
     return status;
 }

@@ -85,7 +85,7 @@ static dk_frame sort_by(dk_frame frame, const struct col *const *keys, int32_t n
     struct rowset wanted = {
         .npartitions = options->npartitions ? options->npartitions : expression->rows->npartitions,
         .index_type = options->ignore_index ? DK_INT64 : expression->rows->index_type,
-        .index_name = options->ignore_index ? NULL : expression->rows->index_name,
+        .index_fields = options->ignore_index ? INDEX_UNNAMED : expression->rows->index_fields,
         .regroup = &regroup,
     };
     return regroup_frame(frame.dk, &wanted, expression);
@@ -144,7 +144,7 @@ dk_frame dk_sort_values(dk_frame frame, dk_names by, const dk_sort_options *opti
     NEED_FRAMES(frame);
     static const dk_sort_options defaults;
     building_begin(frame.dk);
-    return hand_out(sort_values(frame, by, options ? options : &defaults));
+    return hand_out_from(&frame, 1, sort_values(frame, by, options ? options : &defaults));
 }
 
 static dk_frame sort_index(dk_frame frame, const dk_sort_options *options)
@@ -161,5 +161,5 @@ dk_frame dk_sort_index(dk_frame frame, const dk_sort_options *options)
     NEED_FRAMES(frame);
     static const dk_sort_options defaults;
     building_begin(frame.dk);
-    return hand_out(sort_index(frame, options ? options : &defaults));
+    return hand_out_from(&frame, 1, sort_index(frame, options ? options : &defaults));
 }

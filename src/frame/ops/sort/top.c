@@ -204,7 +204,7 @@ static dk_frame top_by(dk_frame frame, const struct col *const *keys,
     struct rowset wanted = {
         .npartitions = 1,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     return regroup_frame(frame.dk, &wanted, expression);
@@ -259,12 +259,12 @@ dk_frame dk_nlargest(dk_frame frame, int64_t n, dk_names by, dk_keep keep)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(top(frame, "nlargest", n, by, keep, true));
+    return hand_out_from(&frame, 1, top(frame, "nlargest", n, by, keep, true));
 }
 
 dk_frame dk_nsmallest(dk_frame frame, int64_t n, dk_names by, dk_keep keep)
 {
     NEED_FRAMES(frame);
     building_begin(frame.dk);
-    return hand_out(top(frame, "nsmallest", n, by, keep, false));
+    return hand_out_from(&frame, 1, top(frame, "nsmallest", n, by, keep, false));
 }

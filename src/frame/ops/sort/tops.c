@@ -168,7 +168,7 @@ static dk_frame may_be_top(dk_frame groups, int64_t count)
     struct rowset wanted = {
         .npartitions = rows->npartitions,
         .index_type = rows->index_type,
-        .index_name = rows->index_name,
+        .index_fields = rows->index_fields,
         .is_beside = true,
         .left = rows,
         .regroup = &regroup,
@@ -182,5 +182,5 @@ dk_frame dk_may_be_top(dk_frame groups, int64_t count)
 {
     NEED_FRAMES(groups);
     building_begin(groups.dk);
-    return hand_out(groups.expression->error ? groups : may_be_top(groups, count));
+    return hand_out_from(&groups, 1, groups.expression->error ? groups : may_be_top(groups, count));
 }

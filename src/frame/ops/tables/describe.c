@@ -288,5 +288,5 @@ dk_frame dk_describe(dk_frame x, const dk_describe_options *options)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(describe(x, options ? *options : (dk_describe_options){0}));
+    return hand_out_from(&x, 1, describe(x, options ? *options : (dk_describe_options){0}));
 }

@@ -30,7 +30,8 @@ static dk_frame find_in_groups(dk_frame groups, const char *aggregate)
 {
     const struct dk_expression *expression = groups.expression;
     dk_frame extremes = unheld(dk_transform(groups, unheld(dk_aggregate(groups, aggregate))));
-    dk_frame key = frame_series(groups.dk, expression->rows, expression->key_name, expression->key);
+    dk_frame key =
+        frame_of_key(groups.dk, expression->rows, expression->key_fields, expression->key);
     dk_frame candidates = map_columns(groups, candidates_in_groups, &extremes);
     return unheld(dk_first(group_rows_by(candidates, key)));
 }
@@ -61,12 +62,12 @@ dk_frame dk_idxmax(dk_frame x)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(find_extreme(x, "max"));
+    return hand_out_from(&x, 1, find_extreme(x, "max"));
 }
 
 dk_frame dk_idxmin(dk_frame x)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(find_extreme(x, "min"));
+    return hand_out_from(&x, 1, find_extreme(x, "min"));
 }

@@ -1,7 +1,7 @@
 /* dk_melt(): the concatenation of one projection for each stacked column. */
 #include <cdask/reshaping.h>
 
-#include "column/levels.h"
+#include "column/types/label.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/tables/by_column.h"
 
@@ -15,8 +15,8 @@ struct melting {
 static dk_frame melt_column(size_t i, const void *self)
 {
     const struct melting *melting = self;
-    char room[LEVELS_SHOWN_MAX];
-    const char *name = levels_shown(melting->values.expression->names[i], room);
+    char room[LABEL_SHOWN_MAX];
+    const char *name = label_shown(melting->values.expression->names[i], room);
     dk_frame named =
         unheld(dk_assign(melting->ids, melting->var_name, text_literal(melting->ids.dk, name)));
     return unheld(dk_assign(named, melting->value_name, series_at(melting->values, (int32_t)i)));

@@ -144,7 +144,7 @@ static dk_frame keep_levels(dk_frame rows, size_t count)
     const struct dk_expression *keyed = groups.expression;
     if (keyed->error)
         return groups;
-    return relabel_rows(rows, frame_series(rows.dk, keyed->rows, keyed->key_name, keyed->key));
+    return relabel_rows(rows, frame_of_key(rows.dk, keyed->rows, keyed->key_fields, keyed->key));
 }
 
 static dk_frame pivot_table(dk_frame frame, dk_names index, const char *columns, const char *values,

@@ -114,5 +114,5 @@ dk_frame dk_rank(dk_frame x, const dk_rank_options *options)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(rank(x, options ? options : &(dk_rank_options){0}));
+    return hand_out_from(&x, 1, rank(x, options ? options : &(dk_rank_options){0}));
 }

@@ -167,7 +167,7 @@ static dk_frame spread_into(dk_frame cells, dk_names names, int32_t *places, dk_
         .kind = ROWS_REGROUPED,
         .npartitions = 1,
         .index_type = input->rows->index_type,
-        .index_name = input->rows->index_name,
+        .index_fields = input->rows->index_fields,
         .regroup = &regroup,
     };
     const struct rowset *rows = rowset_intern(cells.dk->expressions, &wanted);

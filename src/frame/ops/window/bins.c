@@ -149,7 +149,7 @@ static struct rowset rows_of_bins(const struct dk_expression *groups, const stru
         .kind = ROWS_REGROUPED,
         .npartitions = 1,
         .index_type = (dk_type)regroup->numbers[ARG_TYPE - 1],
-        .index_name = groups->rows->index_name,
+        .index_fields = groups->rows->index_fields,
         .is_beside = all != NULL,
         .left = all,
         .regroup = regroup,
@@ -213,7 +213,8 @@ dk_frame complete_bins(dk_frame groups, const struct rowset *keys, struct bins b
         return frame_nomem(groups.dk);
     struct regroup regroup = regroup_of_bins(&labels, numbers);
     struct rowset wanted = rows_of_bins(expression, NULL, &regroup);
-    if (divide(groups.dk->memory, &bins, expression->rows->index_name, &wanted.table) != DK_OK)
+    if (divide(groups.dk->memory, &bins, expression->rows->index_fields.name, &wanted.table) !=
+        DK_OK)
         return frame_nomem(groups.dk);
     const struct rowset *all = rowset_intern(groups.dk->expressions, &wanted);
     if (!all)

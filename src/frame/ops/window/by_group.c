@@ -113,7 +113,7 @@ static dk_frame compute_partitions(dk_frame x, const struct col *key, int64_t ki
     struct rowset wanted = {
         .npartitions = rows->npartitions,
         .index_type = rows->index_type,
-        .index_name = rows->index_name,
+        .index_fields = rows->index_fields,
         .is_beside = true,
         .left = rows,
         .regroup = &regroup,
@@ -173,6 +173,7 @@ static dk_frame check_groups(dk_frame groups, const char *what)
 dk_frame dk_cumcount(dk_frame groups, bool from_end)
 {
     NEED_FRAMES(groups);
+    const dk_frame given = groups;
     building_begin(groups.dk);
     groups = check_groups(groups, "cumcount");
     const struct dk_expression *expression = groups.expression;
@@ -183,7 +184,8 @@ dk_frame dk_cumcount(dk_frame groups, bool from_end)
         ones ? frame_series(groups.dk, expression->rows, NULL, ones) : frame_nomem(groups.dk);
     if (x.expression->error)
         return hand_out(x);
-    return hand_out(carry_in_groups(x, expression->key, CARRY_COUNT, from_end ? -1 : 1));
+    return hand_out_from(&given, 1,
+                         carry_in_groups(x, expression->key, CARRY_COUNT, from_end ? -1 : 1));
 }
 
 /* ---- aggregates of the group of each row ---- */
@@ -241,11 +243,12 @@ static dk_frame transform(dk_frame groups, dk_frame aggregates)
 dk_frame dk_transform(dk_frame groups, dk_frame aggregates)
 {
     NEED_FRAMES(groups, aggregates);
+    const dk_frame given = groups;
     building_begin(groups.dk);
     groups = check_groups(groups, "transform");
     if (groups.expression->error)
         return hand_out(groups);
     if (aggregates.expression->error)
         return hand_out(aggregates);
-    return hand_out(transform(groups, aggregates));
+    return hand_out_from(&given, 1, transform(groups, aggregates));
 }

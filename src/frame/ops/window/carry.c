@@ -98,7 +98,7 @@ static dk_frame carry(dk_frame x, const struct col *key, const char *what, int64
     struct rowset wanted = {
         .npartitions = expression->rows->npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .is_beside = true,
         .left = expression->rows,
         .regroup = &regroup,
@@ -127,12 +127,13 @@ static dk_status type_to_cumulate(int32_t how, dk_type in, dk_type *out, dk_erro
 static dk_frame build_cumulation(dk_frame x, enum cumulation how)
 {
     NEED_FRAMES(x);
+    const dk_frame given = x;
     const char *name = cumulation_name(how);
     const struct col *key;
     building_begin(x.dk);
     x = take_key(x, &key);
     x = cast_columns(x, name, type_to_cumulate, (int32_t)how);
-    return hand_out(carry(x, key, name, (int64_t)how, 1));
+    return hand_out_from(&given, 1, carry(x, key, name, (int64_t)how, 1));
 }
 
 dk_frame dk_cumsum(dk_frame x)
@@ -160,13 +161,15 @@ dk_frame dk_cummin(dk_frame x)
 static dk_frame build_filling(dk_frame x, const char *what, int64_t limit, int sign)
 {
     NEED_FRAMES(x);
+    const dk_frame given = x;
     const struct col *key;
     building_begin(x.dk);
     x = take_key(x, &key);
     if (!x.expression->error && limit < 0)
         x = frame_fail(x.dk, DK_EINVAL, "%s: the limit is %" PRId64 ", and must be greater than 0",
                        what, limit);
-    return hand_out(carry(x, key, what, CARRY_FILL, sign * (limit ? limit : INT64_MAX)));
+    return hand_out_from(&given, 1,
+                         carry(x, key, what, CARRY_FILL, sign * (limit ? limit : INT64_MAX)));
 }
 
 dk_frame dk_ffill(dk_frame x, int64_t limit)
@@ -201,12 +204,13 @@ static dk_status type_to_shift(int32_t how, dk_type in, dk_type *out, dk_error *
 dk_frame dk_shift(dk_frame x, int64_t periods)
 {
     NEED_FRAMES(x);
+    const dk_frame given = x;
     const struct col *key;
     building_begin(x.dk);
     x = take_key(x, &key);
     if (periods)
         x = cast_columns(x, "shift", type_to_shift, 0);
-    return hand_out(shift_by(x, key, periods, "shift"));
+    return hand_out_from(&given, 1, shift_by(x, key, periods, "shift"));
 }
 
 /* Integers are subtracted as such: large ones that are close together would be equal as floats. Of
@@ -236,13 +240,14 @@ static dk_status type_to_subtract(int32_t how, dk_type in, dk_type *out, dk_erro
 dk_frame dk_diff(dk_frame x, int64_t periods)
 {
     NEED_FRAMES(x);
+    const dk_frame given = x;
     const struct col *key;
     building_begin(x.dk);
     x = take_key(x, &key);
     x = cast_columns(x, "diff", type_to_subtract, 0);
     dk_frame before = shift_by(x, key, periods, "diff");
     x = call_function("sub", (dk_frame[]){x, before}, 2);
-    return hand_out(cast_columns(x, "diff", type_to_shift, 0));
+    return hand_out_from(&given, 1, cast_columns(x, "diff", type_to_shift, 0));
 }
 
 static dk_status type_to_divide(int32_t how, dk_type in, dk_type *out, dk_error *err)
@@ -256,11 +261,13 @@ static dk_status type_to_divide(int32_t how, dk_type in, dk_type *out, dk_error 
 dk_frame dk_pct_change(dk_frame x, int64_t periods)
 {
     NEED_FRAMES(x);
+    const dk_frame given = x;
     const struct col *key;
     building_begin(x.dk);
     x = take_key(x, &key);
     x = cast_columns(x, "pct_change", type_to_divide, 0);
     dk_frame before = shift_by(x, key, periods, "pct_change");
     dk_frame ratio = call_function("div", (dk_frame[]){x, before}, 2);
-    return hand_out(call_function("sub", (dk_frame[]){ratio, float_literal(x.dk, 1)}, 2));
+    return hand_out_from(&given, 1,
+                         call_function("sub", (dk_frame[]){ratio, float_literal(x.dk, 1)}, 2));
 }

@@ -89,7 +89,7 @@ static dk_status call_with_group(const struct sorted_groups *of, dk_function fun
     dk_table *group = NULL, *values = NULL;
     if (table_slice(of->table, rows.start, rows.count, &group) != DK_OK)
         return error_nomem(err);
-    dk_status status = table_relabel(group, 1, group->index_name, group->index, &values);
+    dk_status status = table_relabel(group, 1, group->index_fields, group->index, &values);
     dk_table_unref(group);
     if (status != DK_OK)
         return error_nomem(err);

@@ -89,7 +89,7 @@ static dk_frame neighbours(dk_frame x, int64_t amount, bool is_time)
     struct rowset wanted = {
         .npartitions = expression->rows->npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .regroup = &regroup,
     };
     return regroup_frame(x.dk, &wanted, expression);
@@ -99,5 +99,5 @@ dk_frame dk_neighbours(dk_frame x, int64_t amount, bool is_time)
 {
     NEED_FRAMES(x);
     building_begin(x.dk);
-    return hand_out(neighbours(x, amount, is_time));
+    return hand_out_from(&x, 1, neighbours(x, amount, is_time));
 }

@@ -466,5 +466,5 @@ dk_frame dk_resample(dk_frame frame, const char *rule, const dk_resample_options
     else if (!frame.expression->error)
         groups = resample(&steps, frame, rule, options ? options : &defaults);
     forget_steps(&steps);
-    return hand_out(groups);
+    return hand_out_from(&frame, 1, groups);
 }

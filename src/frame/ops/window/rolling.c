@@ -189,7 +189,7 @@ static dk_frame roll(dk_frame x, const struct col *times, const int64_t *numbers
     struct rowset wanted = {
         .npartitions = expression->rows->npartitions,
         .index_type = expression->rows->index_type,
-        .index_name = expression->rows->index_name,
+        .index_fields = expression->rows->index_fields,
         .is_beside = true,
         .left = expression->rows,
         .regroup = &regroup,
@@ -230,17 +230,19 @@ static dk_frame with_rows(dk_frame x)
 dk_frame dk_rolling(dk_frame x, const dk_window *window, const char *aggregate)
 {
     NEED_FRAMES(x);
+    const dk_frame given = x;
     building_begin(x.dk);
     x = with_rows(x);
     if (x.expression->error)
         return hand_out(x);
     const struct col *labels = index_column(x.dk->expressions, x.expression->rows);
-    return hand_out(rolling(x, labels, window, aggregate));
+    return hand_out_from(&given, 1, rolling(x, labels, window, aggregate));
 }
 
 dk_frame dk_rolling_by(dk_frame x, dk_frame times, const dk_window *window, const char *aggregate)
 {
     NEED_FRAMES(x, times);
+    const dk_frame given = x;
     building_begin(x.dk);
     x = with_rows(x);
     if (x.expression->error)
@@ -257,5 +259,5 @@ dk_frame dk_rolling_by(dk_frame x, dk_frame times, const dk_window *window, cons
     times = beside_frame(times, rows);
     if (x.expression->error || times.expression->error)
         return hand_out(frame_nomem(x.dk));
-    return hand_out(rolling(x, times.expression->columns[0], window, aggregate));
+    return hand_out_from(&given, 1, rolling(x, times.expression->columns[0], window, aggregate));
 }

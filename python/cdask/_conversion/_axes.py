@@ -1,0 +1,130 @@
+"""What pandas knows of axes beside their labels: the names and the dtype of the columns, and the frequency of the index. The
+library keeps these with each expression, as strings that it does not interpret."""
+from __future__ import annotations
+
+import base64
+import contextlib
+import functools
+from typing import Any
+
+import pandas as pd
+
+from .. import _abi
+from .._binding._lifetime import Handle
+from .._serializing import _pickling
+from . import _labels
+
+NAMES, DTYPE, FREQUENCY = _abi.DK_COLUMNS_NAMES, _abi.DK_COLUMNS_DTYPE, _abi.DK_INDEX_FREQUENCY
+
+
+@functools.lru_cache(64)
+def decoded(string: bytes | None) -> Any:
+    return None if string is None else _pickling.unpickled(base64.b64decode(string))
+
+
+def property_of(frame: Any, which: int) -> Any:
+    return decoded(_abi.dk_frame_axis_property(frame, which))
+
+
+def with_string(lazy: Any, which: int, string: bytes | None) -> Any:
+    if string == _abi.dk_frame_axis_property(lazy._frame, which):
+        return lazy
+    made = lazy.__copy__()
+    made._handle = Handle(_abi.dk_with_axis_property(lazy._frame, which, string))
+    return made
+
+
+def with_property(lazy: Any, which: int, value: Any) -> Any:
+    return with_string(lazy, which, None if value is None else base64.b64encode(_pickling.pickled(value)))
+
+
+def with_names(lazy: Any, names: Any) -> Any:
+    """`names` has one for each level of the columns."""
+    return with_property(lazy, NAMES, tuple(names) if len(names) > 1 or names[0] is not None else None)
+
+
+def with_columns_like(lazy: Any, columns: pd.Index) -> Any:
+    """`lazy`, whose labels are those of `columns`, with their names and their dtype."""
+    inferred = _labels.columns_of(list(columns))
+    is_inferred = columns.nlevels > 1 or inferred.nlevels == 1 and inferred.dtype == columns.dtype
+    return with_property(with_names(lazy, columns.names), DTYPE, None if is_inferred else columns.dtype)
+
+
+def with_axis_of(lazy: Any, source: Any) -> Any:
+    """`lazy`, which was put together from the columns of `source`, with the names and the dtype of their axis."""
+    for which in NAMES, DTYPE:
+        lazy = with_string(lazy, which, _abi.dk_frame_axis_property(source._frame, which))
+    return lazy
+
+
+def typed(labels: list[Any], dtype: Any) -> pd.Index | None:
+    """None: a label was added that this dtype would change."""
+    objects = pd.Index(list(map(_labels.plain, labels)), dtype=object, tupleize_cols=False)
+    if isinstance(dtype, pd.CategoricalDtype) and not objects.dropna().isin(dtype.categories).all():
+        return None
+    try:
+        made = objects.astype(dtype)
+    except (TypeError, ValueError, OverflowError):
+        return None
+    return made if list(made.dropna()) == list(objects.dropna()) else None
+
+
+def columns_of(frame: Any, labels: list[Any]) -> pd.Index:
+    """pandas' columns of a frame that has these labels."""
+    names, dtype = property_of(frame, NAMES) or (), property_of(frame, DTYPE)
+    columns = None if dtype is None else typed(labels, dtype)
+    if columns is None:
+        columns = _labels.columns_of(labels, len(names))
+    return columns.set_names([*names, *[None] * (columns.nlevels - len(names))]) if names else columns
+
+
+def with_frequency(thing: Any, frame: Any) -> Any:
+    """The computed `frame`, with the frequency of its index if that still holds."""
+    if isinstance(thing.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and (frequency := property_of(frame, FREQUENCY)):
+        with contextlib.suppress(Exception):  # a ValueError, or pytz's own for a day without midnight
+            thing.index.freq = frequency
+    return thing
+
+
+def level_strings(frame: Any) -> list[bytes | None]:
+    count = _abi.dk_frame_index_nlevels(frame)
+    if count == 1:
+        return [_abi.dk_frame_index_name(frame)]
+    levels = [Handle(_abi.dk_index_level(frame, i)) for i in range(count)]
+    return [_abi.dk_frame_column_name(level.frame, 0) for level in levels]
+
+
+def column_strings(frame: Any) -> list[bytes | None]:
+    return [_abi.dk_frame_column_name(frame, i) for i in range(_abi.dk_frame_ncolumns(frame))]
+
+
+def registered_labels(frame: Any) -> dict[str, Any]:
+    """The labels of columns and levels that another process cannot make of their strings."""
+    if not _labels.REGISTERED:
+        return {}
+    strings = (one.decode() for one in [*column_strings(frame), *level_strings(frame)] if one)
+    return {part: _labels.label_of(part) for one in strings for part in _labels.REGISTERED_PART.findall(one)}
+
+
+class Axes:
+    """Gives a partition of `frame` its labels, also in another process."""
+
+    def __init__(self, frame: Any) -> None:
+        labels = list(map(_labels.decoded, column_strings(frame)))
+        self.name, self.columns = _labels.plain(labels[0]) if labels else None, columns_of(frame, labels)
+        self.levels = list(map(_labels.decoded, level_strings(frame)))
+
+    def __call__(self, thing: Any) -> Any:
+        thing = thing.copy(deep=False)
+        thing.index = thing.index.set_names(self.levels)
+        if thing.ndim == 1:
+            thing.name = self.name
+        else:
+            thing.columns = self.columns.copy(deep=True)
+        return thing
+
+
+def axes_of(frame: Any) -> Axes | None:
+    """None: the strings of a table say all."""
+    is_needed = _abi.dk_frame_axis_property(frame, NAMES) or _abi.dk_frame_axis_property(frame, DTYPE) or registered_labels(frame)
+    return Axes(frame) if is_needed else None

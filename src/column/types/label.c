@@ -1,0 +1,125 @@
+#include "column/types/label.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "column/kernels/strings/words.h"
+
+enum { TUPLE = 1, SCALAR = 2, DIGEST = 4 };
+
+static struct word bytes_of(const char *label)
+{
+    return (struct word){label, strlen(label)};
+}
+
+static struct word skip(struct word bytes, size_t count)
+{
+    return (struct word){bytes.bytes + count, bytes.nbytes - count};
+}
+
+/* Takes the first of the parts of a tuple. False: there is none, or it is malformed. */
+static bool next_part(struct word *parts, struct word *out)
+{
+    const char *bytes = parts->bytes;
+    size_t at = 1, nbytes = 0, end = parts->nbytes;
+    for (; at < end && bytes[at] >= '0' && bytes[at] <= '9' && nbytes < end; at++)
+        nbytes = 10 * nbytes + (size_t)(bytes[at] - '0');
+    if (at >= end || bytes[0] != 'k' || bytes[at++] != ':' || nbytes > end - at)
+        return false;
+    *out = (struct word){bytes + at, nbytes};
+    *parts = skip(*parts, at + nbytes);
+    return true;
+}
+
+static bool is_tuple(struct word label)
+{
+    if (label.nbytes < 2 || label.bytes[0] != TUPLE)
+        return false;
+    struct word parts = skip(label, 1), part;
+    while (next_part(&parts, &part))
+        continue;
+    return !parts.nbytes;
+}
+
+static struct word scalar_shown(struct word label)
+{
+    if (!label.nbytes || label.bytes[0] != SCALAR)
+        return label;
+    const char *digest = memchr(label.bytes, DIGEST, label.nbytes);
+    if (digest)
+        label.nbytes = (size_t)(digest - label.bytes);
+    return skip(label, 1);
+}
+
+bool label_equal(const char *a, const char *b)
+{
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+
+bool label_is_tuple(const char *label)
+{
+    return *label == TUPLE && is_tuple(bytes_of(label));
+}
+
+/* pandas pads a label among tuples with empty strings. */
+static struct word unpadded(const char *label)
+{
+    struct word whole = bytes_of(label), first = whole, part;
+    if (!is_tuple(whole))
+        return whole;
+    struct word parts = skip(whole, 1);
+    next_part(&parts, &first);
+    while (next_part(&parts, &part))
+        if (part.nbytes)
+            return whole;
+    return first;
+}
+
+bool label_reads_as(const char *a, const char *b)
+{
+    return word_equal(scalar_shown(unpadded(a)), scalar_shown(unpadded(b)));
+}
+
+/* Returns how much of `room` is used then. Its end also ends the recursion. */
+static size_t show(struct word label, char *room, size_t used)
+{
+    if (used >= LABEL_SHOWN_MAX)
+        return used;
+    if (!is_tuple(label)) {
+        struct word shown = scalar_shown(label);
+        snprintf(room + used, LABEL_SHOWN_MAX - used, "%.*s", (int)shown.nbytes, shown.bytes);
+        return used + shown.nbytes;
+    }
+    struct word parts = skip(label, 1), part;
+    for (const char *before = "("; next_part(&parts, &part); before = ", ")
+        used = show(part, room, show(bytes_of(before), room, used));
+    return show(bytes_of(")"), room, used);
+}
+
+const char *label_shown(const char *label, char room[LABEL_SHOWN_MAX])
+{
+    if (!label || (*label != SCALAR && !label_is_tuple(label)))
+        return label;
+    show(bytes_of(label), room, 0);
+    return room;
+}
+
+const char *label_with_suffix(struct arena *arena, const char *label, const char *suffix)
+{
+    if (!*suffix)
+        return label;
+    struct word first = bytes_of(label), others = bytes_of("");
+    struct text text;
+    text_init(&text, arena->memory);
+    if (is_tuple(first)) {
+        others = skip(first, 1);
+        next_part(&others, &first);
+        text_printf(&text, "%ck%zu:", TUPLE, scalar_shown(first).nbytes + strlen(suffix));
+    }
+    first = scalar_shown(first);
+    text_printf(&text, "%.*s%s%s", (int)first.nbytes, first.bytes, suffix, others.bytes);
+    const char *made = text.failed ? NULL : arena_strdup(arena, text.data);
+    text_deinit(&text);
+    return made;
+}
