@@ -1,10 +1,4 @@
-/* Cull and order: which tasks are needed, and in which order one worker runs them.
- *
- * Depth first from the wanted keys, the heavier dependency first, where the weight of a task is the
- * number of results that must be held at once to compute it (Sethi and Ullman's register count). A
- * reduction tree over n partitions therefore holds about log(n) results. Source: the aim of
- * dask.order ("small goals, big steps"), not its procedure.
- */
+/* The order of base/task_order.h for the tasks of a dk_graph. */
 #ifndef GRAPH_ORDER_H
 #define GRAPH_ORDER_H
 

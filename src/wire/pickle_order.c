@@ -1,34 +1,19 @@
 #include "wire/pickle_order.h"
 
-#include <stdlib.h>
-
 #include "base/error.h"
+#include "base/task_order.h"
 #include "wire/pickle_keys.h"
 
 #define NONE PICKLE_KEY_NONE
-
-/* `mark` of a task: UNSEEN, SEEN, or 1 + its weight, which is 1 at least; then ORDERED. */
-#define UNSEEN  0
-#define SEEN    1
-#define ORDERED UINT32_MAX
-
-struct visit {
-    uint32_t task;
-    uint32_t mark;
-    uint32_t argument; /* which one of those that need it */
-    bool is_left;      /* its dependencies were visited */
-};
+_Static_assert(NONE == TASK_OUTSIDE, "an unknown key belongs to another graph");
 
 struct walk {
     const struct pickle_graph *graph;
     struct pickle_keys keys; /* the n-th is that of task n */
     uint32_t *first;         /* by task: its first dependency in `from`; one more at the end */
     uint32_t *from;          /* tasks; NONE: one that the graph does not have */
-    uint32_t *marks;         /* by task */
     uint32_t *place_of;      /* by task */
-    struct vector stack;     /* of struct visit */
     struct pickle_order *order;
-    bool by_weight;
 };
 
 /* ---- the edges ---- */
@@ -68,63 +53,14 @@ static dk_status find_edges(struct walk *walk)
     return DK_OK;
 }
 
-/* ---- depth first ---- */
-
-/* Results held at once: while the k-th dependency is computed, those before it are held. */
-static uint32_t weight_of(const struct walk *walk, uint32_t task)
+static dk_status list_edges(const void *self, uint32_t task, struct vector *out)
 {
-    uint32_t heaviest = 0, second = 0;
-    uint32_t count = walk->first[task + 1] - walk->first[task];
-    for (uint32_t i = walk->first[task]; i < walk->first[task + 1]; i++) {
-        uint32_t weight = walk->from[i] == NONE ? 1 : walk->marks[walk->from[i]] - 1;
-        if (weight > heaviest) {
-            second = heaviest;
-            heaviest = weight;
-        } else if (weight > second) {
-            second = weight;
-        }
-    }
-    uint32_t held = second + 1 > count ? second + 1 : count;
-    return heaviest > held ? heaviest : held;
+    const struct walk *walk = self;
+    uint32_t first = walk->first[task];
+    return vector_append(out, walk->from + first, walk->first[task + 1] - first);
 }
 
-static int lightest_first(const void *a, const void *b)
-{
-    const struct visit *one = a, *other = b;
-    if (one->mark != other->mark)
-        return one->mark < other->mark ? -1 : 1;
-    return one->argument > other->argument ? -1 : one->argument < other->argument;
-}
-
-static bool is_new(const struct walk *walk, uint32_t task)
-{
-    if (task == NONE)
-        return false;
-    uint32_t mark = walk->marks[task];
-    return walk->by_weight ? mark > SEEN && mark != ORDERED : mark == UNSEEN;
-}
-
-static dk_status push(struct walk *walk, uint32_t task, uint32_t argument, bool is_left)
-{
-    struct visit visit = {task, walk->marks[task], argument, is_left};
-    return vector_append(&walk->stack, &visit, 1);
-}
-
-/* What comes first lies on top. */
-static dk_status enter(struct walk *walk, uint32_t task)
-{
-    uint32_t argument = 0;
-    walk->marks[task] = walk->by_weight ? ORDERED : SEEN;
-    DK_TRY(push(walk, task, 0, true));
-    size_t first = walk->stack.count;
-    for (uint32_t i = walk->first[task]; i < walk->first[task + 1]; i++)
-        if (is_new(walk, walk->from[i]))
-            DK_TRY(push(walk, walk->from[i], argument++, false));
-    if (walk->by_weight && argument > 1)
-        qsort((struct visit *)walk->stack.data + first, argument, sizeof(struct visit),
-              lightest_first);
-    return DK_OK;
-}
+/* ---- the order ---- */
 
 static void put(struct walk *walk, uint32_t task)
 {
@@ -133,43 +69,18 @@ static void put(struct walk *walk, uint32_t task)
     walk->order->places[place] = (struct pickle_place){.task = task, .last_use = place};
 }
 
-static void leave(struct walk *walk, uint32_t task)
+static dk_status put_needed(struct walk *walk, const uint32_t *wanted, uint32_t nwanted)
 {
-    if (walk->by_weight)
-        put(walk, task);
-    else
-        walk->marks[task] = 1 + weight_of(walk, task);
+    struct numbered_graph graph = {walk, walk->graph->ntasks, list_edges};
+    struct vector tasks;
+    uint32_t culprit;
+    vector_init(&tasks, walk->graph->tree.arena->memory, sizeof(uint32_t));
+    dk_status status = task_order(graph, wanted, nwanted, &tasks, &culprit);
+    for (size_t i = 0; i < tasks.count; i++)
+        put(walk, ((const uint32_t *)tasks.data)[i]);
+    vector_deinit(&tasks);
+    return status;
 }
-
-static dk_status visit_from(struct walk *walk, uint32_t wanted)
-{
-    DK_TRY(push(walk, wanted, 0, false));
-    while (walk->stack.count) {
-        struct visit visit = ((struct visit *)walk->stack.data)[--walk->stack.count];
-        if (visit.is_left)
-            leave(walk, visit.task);
-        else if (is_new(walk, visit.task))
-            DK_TRY(enter(walk, visit.task));
-    }
-    return DK_OK;
-}
-
-static dk_status visit_all(struct walk *walk, const uint32_t *wanted, uint32_t nwanted)
-{
-    for (uint32_t i = 0; i < nwanted; i++)
-        if (wanted[i] != NONE)
-            DK_TRY(visit_from(walk, wanted[i]));
-    return DK_OK;
-}
-
-static dk_status walk_twice(struct walk *walk, const uint32_t *wanted, uint32_t nwanted)
-{
-    DK_TRY(visit_all(walk, wanted, nwanted));
-    walk->by_weight = true;
-    return visit_all(walk, wanted, nwanted);
-}
-
-/* ---- the order ---- */
 
 static dk_status find_uses(struct walk *walk)
 {
@@ -218,10 +129,9 @@ static dk_status make(struct walk *walk, const struct wire_value *wanted, uint32
                       bool is_given)
 {
     uint32_t ntasks = walk->graph->ntasks;
-    walk->marks = take(walk, ntasks, sizeof(*walk->marks));
     walk->place_of = take(walk, ntasks, sizeof(*walk->place_of));
     walk->order->places = take(walk, ntasks, sizeof(*walk->order->places));
-    if (!walk->marks || !walk->place_of || !walk->order->places)
+    if (!walk->place_of || !walk->order->places)
         return DK_ENOMEM;
     DK_TRY(name_tasks(walk));
     DK_TRY(find_edges(walk));
@@ -229,7 +139,7 @@ static dk_status make(struct walk *walk, const struct wire_value *wanted, uint32
     if (!numbers)
         return DK_ENOMEM;
     if (!is_given)
-        DK_TRY(walk_twice(walk, numbers, nwanted));
+        DK_TRY(put_needed(walk, numbers, nwanted));
     for (uint32_t i = 0; is_given && i < ntasks; i++)
         put(walk, i);
     for (uint32_t i = 0; i < nwanted; i++)
@@ -246,9 +156,7 @@ dk_status pickle_order_make(struct pickle_order *order, const struct pickle_grap
     struct walk walk = {.graph = graph, .order = order};
     *order = (struct pickle_order){0};
     pickle_keys_init(&walk.keys, graph->tree.arena);
-    vector_init(&walk.stack, graph->tree.arena->memory, sizeof(struct visit));
     dk_status status = make(&walk, wanted, nwanted, is_given);
-    vector_deinit(&walk.stack);
     pickle_keys_deinit(&walk.keys);
     return status;
 }

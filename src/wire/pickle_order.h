@@ -1,6 +1,5 @@
 /* In which order the tasks of a graph can be handed on, so that each comes after what it needs and
- * few results are held at once: depth first from the wanted keys, the heavier dependency first, as
- * core/scheduler/order.h does with tasks that it has already.
+ * few results are held at once (base/task_order.h).
  *
  * Thread: any. */
 #ifndef WIRE_PICKLE_ORDER_H

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "base/error.h"
+#include "base/task_order.h"
 #include "core/scheduler/clients.h"
 #include "core/scheduler/lineage.h"
 #include "core/scheduler/messages.h"
-#include "core/scheduler/order.h"
 #include "core/scheduler/recovery.h"
 #include "core/scheduler/refusals.h"
 #include "core/scheduler/relations.h"
@@ -153,18 +153,6 @@ static void clear_marks(struct intake *intake)
     }
 }
 
-static dk_status find_order(struct intake *intake)
-{
-    struct intake_task *fresh = intake->fresh.data;
-    if (!intake->graph->is_unordered)
-        return DK_OK;
-    for (size_t i = 0; i < intake->fresh.count; i++)
-        fresh[i].task->is_marked = true;
-    dk_status status = sched_order_tasks(intake->sched, &intake->graph->wanted);
-    clear_marks(intake);
-    return status;
-}
-
 /* Takes tasks away whose dependencies are all gone, until only those are left that wait for a
  * cycle. `*culprit` is one of them, NULL without. */
 static dk_status look_for_cycle(struct intake *intake, struct sched_task **culprit)
@@ -217,6 +205,47 @@ static void refuse_cycle(struct intake *intake, struct sched_task *culprit)
     for (size_t i = 0; i < intake->fresh.count && failure; i++)
         sched_task_fail(sched, fresh[i].task, failure);
     sched_failure_unref(failure);
+}
+
+/* ---- the order of a graph that brings none ---- */
+
+/* Meanwhile, the `mark` of a fresh task is 1 + its number. */
+static dk_status append_number(struct vector *numbers, const struct sched_task *task)
+{
+    uint32_t number = task && task->mark ? task->mark - 1 : TASK_OUTSIDE;
+    return vector_append(numbers, &number, 1);
+}
+
+static dk_status list_dependencies(const void *fresh, uint32_t number, struct vector *out)
+{
+    const struct sched_task *task = ((const struct intake_task *)fresh)[number].task;
+    for (struct sched_edge *e = sched_first_dependency(task); e; e = sched_next_dependency(task, e))
+        DK_TRY(append_number(out, e->from));
+    return DK_OK;
+}
+
+static dk_status find_order(struct intake *intake)
+{
+    struct intake_task *fresh = intake->fresh.data;
+    const struct key_list *keys = &intake->graph->wanted;
+    struct numbered_graph graph = {fresh, intake->fresh.count, list_dependencies};
+    struct vector wanted, order;
+    uint32_t culprit;
+    dk_status status = DK_OK;
+    vector_init(&wanted, intake->sched->memory, sizeof(uint32_t));
+    vector_init(&order, intake->sched->memory, sizeof(uint32_t));
+    for (uint32_t i = 0; i < graph.ntasks; i++)
+        fresh[i].task->mark = i + 1;
+    for (size_t i = 0; i < keys->count; i++)
+        DK_TRY_OUT(append_number(&wanted, sched_find_task(intake->sched, keys->list[i])));
+    DK_TRY_OUT(task_order(graph, wanted.data, wanted.count, &order, &culprit));
+    for (size_t i = 0; i < order.count; i++)
+        fresh[((const uint32_t *)order.data)[i]].task->priority.order = (int32_t)i;
+out:
+    clear_marks(intake);
+    vector_deinit(&order);
+    vector_deinit(&wanted);
+    return status;
 }
 
 /* ---- setting it going ---- */
@@ -349,7 +378,7 @@ static dk_status take_in(struct intake *intake)
     DK_TRY(look_for_cycle(intake, &culprit));
     if (culprit)
         refuse_cycle(intake, culprit);
-    else
+    else if (intake->graph->is_unordered)
         DK_TRY(find_order(intake));
     return start(intake);
 }
