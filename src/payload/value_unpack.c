@@ -36,34 +36,17 @@ static dk_status unpack_plain(struct reader *reader, const struct wire_value *pl
 
 /* ---- serializers ---- */
 
-static bool is_scalar(enum wire_kind kind)
-{
-    return kind == WIRE_NIL || kind == WIRE_BOOL || kind == WIRE_INT || kind == WIRE_FLOAT ||
-           kind == WIRE_TEXT || kind == WIRE_BIN;
-}
-
-/* Whether a scalar may follow: what begins an empty container or a call is none. */
-static bool may_be_scalar(struct wire_bytes pickle)
-{
-    static const char others[] = "])}(c\x8f\x91\x96";
-    size_t at = pickle.nbytes > 11 && pickle.data[2] == '\x95' ? 11 : 2;
-    return pickle.nbytes > at && !strchr(others, pickle.data[at]);
-}
-
 /* Where there is Python, all but scalars is an object of its: a tuple is not a list. */
 static dk_status read_pickle(struct reader *reader, struct wire_bytes pickle, dk_value *out)
 {
     struct wire_value plain;
     const dk_object_type *type =
         reader->is_plain ? NULL : registry_find_pickle_type(&reader->dk->registry);
-    dk_status status = DK_ENOTSUP;
-    if (!type || may_be_scalar(pickle))
-        status = pickle_unpack(&reader->arena, pickle, &plain, type ? NULL : reader->err);
-    if (status == DK_OK && (!type || is_scalar(plain.kind)))
-        return unpack_plain(reader, &plain, out);
-    if (status == DK_ENOMEM || !type)
-        return status;
-    return object_unpack(reader->dk, type->name, pickle.data, pickle.nbytes, out, reader->err);
+    if (!type)
+        DK_TRY(pickle_unpack(&reader->arena, pickle, &plain, reader->err));
+    else if (!pickle_unpack_scalar(pickle, &plain) || plain.kind == WIRE_UINT)
+        return object_unpack(reader->dk, type->name, pickle.data, pickle.nbytes, out, reader->err);
+    return unpack_plain(reader, &plain, out);
 }
 
 /* Texts end with a zero, and frames do not. */

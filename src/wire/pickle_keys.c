@@ -26,20 +26,9 @@ static dk_status read_tuple(struct arena *arena, const struct pickle_node *node,
     return DK_OK;
 }
 
-/* A number is the pickle of one opcode. */
-static dk_status read_number(struct arena *arena, const struct pickle_node *node,
-                             struct wire_value *out)
+static dk_status read_number(const struct pickle_node *node, struct wire_value *out)
 {
-    char pickle[32] = {(char)OP_PROTO, 2};
-    size_t nbytes = node->bytes.nbytes;
-    if (nbytes > sizeof(pickle) - 3)
-        return DK_ENOTSUP;
-    memcpy(pickle + 2, node->bytes.data, nbytes);
-    pickle[2 + nbytes] = OP_STOP;
-    dk_status status = pickle_unpack(arena, (struct wire_bytes){pickle, nbytes + 3}, out, NULL);
-    if (status == DK_ENOMEM)
-        return status;
-    bool is_number = status == DK_OK &&
+    bool is_number = pickle_unpack_leaf(node, out, NULL) == DK_OK &&
                      (out->kind == WIRE_INT || out->kind == WIRE_UINT || out->kind == WIRE_FLOAT);
     return is_number ? DK_OK : DK_ENOTSUP;
 }
@@ -57,7 +46,7 @@ static dk_status read_key(struct arena *arena, const struct pickle_node *node, i
     case PICKLE_TUPLE:
         return read_tuple(arena, node, depth, out);
     case PICKLE_PLAIN:
-        return read_number(arena, node, out);
+        return read_number(node, out);
     default:
         return DK_ENOTSUP;
     }

@@ -101,38 +101,18 @@ static struct pickle_node *find_attribute(const struct pickle_node *object, cons
     return state && state->kind == PICKLE_DICT ? find_item(state, name) : NULL;
 }
 
-static dk_status unpack_copy(struct pickle_layers *layers, const struct vector *code,
-                             const struct wire_value **out)
-{
-    struct arena *arena = layers->tree->arena;
-    struct wire_value *map = arena_alloc(arena, sizeof(*map));
-    const char *copy = arena_text(arena, code->data, code->count);
-    if (!map || !copy)
-        return error_nomem(layers->err);
-    *out = map;
-    return pickle_unpack(arena, (struct wire_bytes){copy, code->count}, map, layers->err);
-}
-
 /* A plain dict, as a value; NULL for None and {}. */
 static dk_status read_annotations(struct pickle_layers *layers, struct pickle_node *node,
                                   const struct wire_value **out)
 {
-    struct pickle_part part;
-    struct vector code, buffers;
-    struct arena *arena = layers->tree->arena;
     *out = NULL;
     if (!node || is_none(node) || (node->kind == PICKLE_DICT && !pickle_node_deeds(node)))
         return DK_OK;
-    vector_init(&code, arena->memory, 1);
-    vector_init(&buffers, arena->memory, sizeof(uint32_t));
-    pickle_part_begin(&part, layers->tree, &code, &buffers, layers->err);
-    dk_status status = pickle_part_put(&part, node);
-    if (status == DK_OK)
-        status = pickle_part_end(&part);
-    if (status == DK_OK)
-        status = unpack_copy(layers, &code, out);
-    vector_deinit(&buffers);
-    vector_deinit(&code);
+    struct wire_value *map = arena_alloc(layers->tree->arena, sizeof(*map));
+    if (!map)
+        return error_nomem(layers->err);
+    *out = map;
+    dk_status status = pickle_unpack_node(layers->tree, node, map, layers->err);
     if (status != DK_OK && status != DK_ENOMEM)
         error_prefix(layers->err, "annotations that are not plain values");
     return status;

@@ -396,7 +396,7 @@ dk_status pickle_tree_read(struct pickle_tree *tree, struct arena *arena, struct
                            dk_error *err)
 {
     struct reader reader = {.tree = tree, .err = err};
-    *tree = (struct pickle_tree){.arena = arena};
+    *tree = (struct pickle_tree){.arena = arena, .nbytes = bytes.nbytes};
     reader.cursor = (struct cursor){bytes.data, bytes.data + bytes.nbytes, false};
     vector_init(&reader.stack, arena->memory, sizeof(struct pickle_node *));
     vector_init(&reader.marks, arena->memory, sizeof(size_t));

@@ -45,7 +45,7 @@ struct pickle_node {
             struct pickle_deed *deeds_of_others; /* see pickle_node_deeds() */
         };
     };
-    uint32_t written_by; /* for pickle_part.c: the number of the last writer, */
+    uint32_t written_by; /* the number of the last writer or other walk, */
     uint32_t memo;       /* and where it remembers it */
 };
 
@@ -62,6 +62,7 @@ struct pickle_deed {
 struct pickle_tree {
     struct arena *arena;
     struct pickle_node *root;
+    size_t nbytes; /* of the pickle */
     uint32_t nbuffers;
     uint32_t nwriters;
 };

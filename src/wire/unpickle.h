@@ -2,8 +2,7 @@
 #ifndef WIRE_UNPICKLE_H
 #define WIRE_UNPICKLE_H
 
-#include "base/arena.h"
-#include "wire/value.h"
+#include "wire/pickle_tree.h"
 
 /* Reads a pickle (protocols 2 to 5) of None, bool, int, float, str, bytes, bytearray, list, tuple,
  * dict, set and frozenset; tuples become arrays. Texts and bytes stay where they are in `bytes`,
@@ -15,6 +14,15 @@
  * WIRE_DEPTH_MAX), DK_ENOMEM. */
 dk_status pickle_unpack(struct arena *arena, struct wire_bytes bytes, struct wire_value *out,
                         dk_error *err) DK_NODISCARD;
+/* The same for a part of a pickle that has been read. */
+dk_status pickle_unpack_node(struct pickle_tree *tree, struct pickle_node *node,
+                             struct wire_value *out, dk_error *err) DK_NODISCARD;
+/* The same for a node of the kind PICKLE_PLAIN.   Errors: DK_EOVERFLOW. */
+dk_status pickle_unpack_leaf(const struct pickle_node *node, struct wire_value *out,
+                             dk_error *err) DK_NODISCARD;
+/* Reads the pickle of None, a bool, an int of 64 bits, a float, a str or bytes. For any other it
+ * returns false, after a few opcodes. */
+bool pickle_unpack_scalar(struct wire_bytes pickle, struct wire_value *out);
 
 /* Finds the payload in the pickle of a dask Task as a scheduler in Python sends it: walks over the
  * opcodes up to the first bytes object. False when there is none, or this is no such pickle. */

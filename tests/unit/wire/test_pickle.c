@@ -66,8 +66,11 @@ static void test_refused(void **state)
     ASSERT_REFUSED("\x80\x02"
                    "cos\nsystem\nX\x02\0\0\0ls\x85R.",
                    DK_ENOTSUP, "os.system cannot be read without Python");
-    ASSERT_REFUSED("\x80\x05)\x81.", DK_ENOTSUP,
-                   "a pickle with opcode 0x81 cannot be read without Python");
+    ASSERT_REFUSED("\x80\x05)\x81.", DK_EPARSE, "invalid pickle: its stack is empty");
+    ASSERT_REFUSED("\x80\x05\x8c\x01m\x8c\x01T\x93)\x81.", DK_ENOTSUP,
+                   "m.T cannot be read without Python");
+    ASSERT_REFUSED("\x80\x05NQ.", DK_ENOTSUP,
+                   "a pickle with opcode 0x51 cannot be read without Python");
     ASSERT_REFUSED("\x80\x05]\x94h\x00"
                    "a.",
                    DK_ENOTSUP, "a container that is inside itself");
@@ -101,6 +104,46 @@ static void test_sharing(void **state)
     assert_doubled(18, DK_OK);
     assert_doubled(60, DK_EPARSE);
     assert_doubled(400, DK_EPARSE);
+}
+
+/* A list of two items: a tuple that is nested 200 deep, and the same one inside `more` tuples. */
+static dk_status unpack_shared_at(size_t more)
+{
+    char pickle[512] = "\x80\x05](N";
+    struct arena arena;
+    struct wire_value value;
+    memset(pickle + strlen(pickle), OP_TUPLE1, 200);
+    pickle[strlen(pickle)] = OP_DUP;
+    memset(pickle + strlen(pickle), OP_TUPLE1, more);
+    memcpy(pickle + strlen(pickle), "e.", 3);
+    arena_init(&arena, memory);
+    dk_status status =
+        pickle_unpack(&arena, (struct wire_bytes){pickle, strlen(pickle)}, &value, NULL);
+    arena_deinit(&arena);
+    return status;
+}
+
+/* Proves that a shared container counts with its whole depth wherever it is used. */
+static void test_depth_of_shared(void **state)
+{
+    (void)state;
+    assert_int_equal(unpack_shared_at(WIRE_DEPTH_MAX - 201), DK_OK);
+    assert_int_equal(unpack_shared_at(WIRE_DEPTH_MAX - 200), DK_EPARSE);
+}
+
+#define IS_SCALAR(bytes, out)                                                                      \
+    pickle_unpack_scalar((struct wire_bytes){bytes, sizeof(bytes) - 1}, out)
+
+/* Proves that a pickle that only begins as a scalar is none, nor is a bytearray. */
+static void test_scalars(void **state)
+{
+    (void)state;
+    struct wire_value value;
+    assert_true(IS_SCALAR("\x80\x05\x95\x05\0\0\0\0\0\0\0\x8c\x01m\x94.", &value));
+    assert_true(wire_text_is(&value, "m"));
+    assert_false(IS_SCALAR("\x80\x05\x8c\x01m\x94", &value));
+    assert_false(IS_SCALAR("\x80\x05\x8c\x01m\x94\x85.", &value));
+    assert_false(IS_SCALAR("\x80\x05\x96\x01\0\0\0\0\0\0\0m.", &value));
 }
 
 /* A map of a list, a set, a text, bytes and numbers. */
@@ -192,6 +235,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_refused, open_memory, close_memory),
         cmocka_unit_test_setup_teardown(test_sharing, open_memory, close_memory),
+        cmocka_unit_test_setup_teardown(test_depth_of_shared, open_memory, close_memory),
+        cmocka_unit_test(test_scalars),
         cmocka_unit_test_setup_teardown(test_keys, open_memory, close_memory),
         cmocka_unit_test_setup_teardown(test_out_of_memory, open_memory, close_memory),
     };
