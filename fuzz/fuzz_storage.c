@@ -34,7 +34,7 @@ static void read_listing(const struct text *input)
 
 static void decode_body(const struct text *input, enum content_coding coding)
 {
-    struct content_decoder decoder = {.coding = coding};
+    struct content_decoder decoder = {.coding = coding, .stream.memory = input->memory};
     struct cursor in = {input->data, input->data + input->length, false};
     char piece[4096];
     for (int i = 0; i < 64 && in.at < in.end; i++) {
@@ -42,7 +42,7 @@ static void decode_body(const struct text *input, enum content_coding coding)
         if (content_decode(&decoder, &in, piece, &nbytes) != DK_OK)
             break;
     }
-    content_decoder_deinit(&decoder);
+    decompressor_deinit(&decoder.stream);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)

@@ -3,7 +3,7 @@
 #include <zlib.h>
 
 #include "base/plain.h"
-#include "io/parquet/compress.h"
+#include "compression/compress.h"
 
 /* zlib counts in 32 bits. */
 #define PART_NBYTES ((size_t)1 << 28)
@@ -11,10 +11,11 @@
 static const struct {
     const char *name;
     const char *ending;
-} codecs[TEXT_UNKNOWN] = {[TEXT_PLAIN] = {"none", ""},
-                          [TEXT_GZIP] = {"gzip", ".gz"},
-                          [TEXT_ZSTD] = {"zstd", ".zst"},
-                          [TEXT_ZIP] = {"zip", ".zip"}};
+    enum compression format;
+} codecs[TEXT_UNKNOWN] = {[TEXT_PLAIN] = {.name = "none", .ending = ""},
+                          [TEXT_GZIP] = {"gzip", ".gz", COMPRESS_GZIP},
+                          [TEXT_ZSTD] = {"zstd", ".zst", COMPRESS_ZSTD_1},
+                          [TEXT_ZIP] = {"zip", ".zip", COMPRESS_DEFLATE_BLOCKS}};
 
 static enum text_codec find_by_ending(const char *path)
 {
@@ -53,10 +54,7 @@ dk_status text_compress(enum text_codec codec, struct writer *bytes, struct text
     writer_init(&packed, bytes->bytes.memory);
     for (size_t at = 0; at < nbytes && status == DK_OK; at += PART_NBYTES) {
         size_t count = nbytes - at < PART_NBYTES ? nbytes - at : PART_NBYTES;
-        status = codec == TEXT_ZIP
-                     ? deflate_blocks_onto(text + at, count, &packed)
-                     : parquet_compress_onto(codec == TEXT_GZIP ? PARQUET_GZIP : PARQUET_ZSTD,
-                                             text + at, count, &packed);
+        status = compress_onto(codecs[codec].format, text + at, count, &packed.bytes);
     }
     if (codec == TEXT_ZIP && nbytes)
         *sum =

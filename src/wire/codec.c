@@ -2,10 +2,9 @@
 
 #include <lz4.h>
 #include <snappy-c.h>
-#include <zlib.h>
-#include <zstd.h>
 
-#include "base/error.h"
+#include "compression/compress.h"
+#include "compression/stream.h"
 #include "platform/libc.h"
 
 #define STEP_NBYTES ((size_t)1 << 16)
@@ -119,69 +118,33 @@ static dk_status next_step(enum wire_codec codec, size_t before, size_t max, str
     return DK_OK;
 }
 
-static dk_status run_zstd(ZSTD_DStream *stream, struct wire_bytes bytes, size_t max,
-                          struct vector *out, dk_error *err)
+/* One frame of zstd may follow another. Bytes after a stream of zlib are ignored, as in Python. */
+static dk_status run_stream(enum wire_codec codec, struct decompressor *stream,
+                            struct wire_bytes bytes, size_t max, struct vector *out, dk_error *err)
 {
-    ZSTD_inBuffer in = {bytes.data, bytes.nbytes, 0};
+    struct stream_step step = {.in = bytes.data, .nin = bytes.nbytes, .is_last = true};
     size_t before = out->count;
-    size_t room = 0;
-    size_t hint = 1;
-    for (bool is_stuck = false; hint != 0 || in.pos < in.size;) {
-        DK_TRY(next_step(CODEC_ZSTD, before, max, out, &room, err));
-        ZSTD_outBuffer to = {(char *)out->data + out->count, room, 0};
-        size_t at = in.pos;
-        hint = ZSTD_decompressStream(stream, &to, &in);
-        out->count += to.pos;
-        is_stuck = to.pos == 0 && in.pos == at;
-        if (ZSTD_isError(hint) || (is_stuck && hint != 0))
-            return refuse(CODEC_ZSTD, err);
-    }
-    return out->count - before > max ? refuse_size(CODEC_ZSTD, max, err) : DK_OK;
-}
-
-/* The library's own state is a few hundred kB, and not on the ledger. */
-static dk_status expand_zstd(struct wire_bytes bytes, size_t max, struct vector *out, dk_error *err)
-{
-    ZSTD_DStream *stream = ZSTD_createDStream();
-    if (!stream)
-        return error_nomem(err);
-    dk_status status = run_zstd(stream, bytes, max, out, err);
-    ZSTD_freeDStream(stream);
-    return status;
-}
-
-static dk_status run_zlib(z_stream *stream, struct wire_bytes bytes, size_t max, struct vector *out,
-                          dk_error *err)
-{
-    size_t before = out->count;
-    size_t room = 0;
-    int result = Z_OK;
-    memcpy(&stream->next_in, &bytes.data, sizeof(char *)); /* zlib knows no const */
-    stream->avail_in = (uInt)bytes.nbytes;
-    while (result != Z_STREAM_END) {
-        DK_TRY(next_step(CODEC_ZLIB, before, max, out, &room, err));
-        stream->next_out = (Bytef *)out->data + out->count;
-        stream->avail_out = room < UINT32_MAX ? (uInt)room : UINT32_MAX;
-        size_t given = stream->avail_out;
-        result = inflate(stream, Z_NO_FLUSH);
-        out->count += given - stream->avail_out;
-        if (result == Z_MEM_ERROR)
+    do {
+        DK_TRY(next_step(codec, before, max, out, &step.nout, err));
+        size_t nin = step.nin, room = step.nout;
+        step.out = (char *)out->data + out->count;
+        dk_status status = decompressor_step(stream, &step);
+        if (status == DK_ENOMEM)
             return error_nomem(err);
-        if (result != Z_OK && result != Z_STREAM_END)
-            return refuse(CODEC_ZLIB, err);
-    }
-    return out->count - before > max ? refuse_size(CODEC_ZLIB, max, err) : DK_OK;
+        if (status != DK_OK || (step.nin == nin && step.nout == room))
+            return refuse(codec, err);
+        out->count += room - step.nout;
+    } while (stream->is_open || (step.nin && codec == CODEC_ZSTD));
+    return out->count - before > max ? refuse_size(codec, max, err) : DK_OK;
 }
 
-static dk_status expand_zlib(struct wire_bytes bytes, size_t max, struct vector *out, dk_error *err)
+static dk_status expand_stream(enum wire_codec codec, struct wire_bytes bytes, size_t max,
+                               struct vector *out, dk_error *err)
 {
-    z_stream stream = {0};
-    if (bytes.nbytes > CODEC_NBYTES_MAX)
-        return refuse(CODEC_ZLIB, err);
-    if (inflateInit(&stream) != Z_OK)
-        return error_nomem(err);
-    dk_status status = run_zlib(&stream, bytes, max, out, err);
-    inflateEnd(&stream);
+    struct decompressor stream = {.memory = out->memory,
+                                  .codec = codec == CODEC_ZSTD ? &stream_zstd : &stream_zlib};
+    dk_status status = run_stream(codec, &stream, bytes, max, out, err);
+    decompressor_deinit(&stream);
     return status;
 }
 
@@ -194,9 +157,8 @@ dk_status codec_expand(enum wire_codec codec, struct wire_bytes bytes, size_t ma
     case CODEC_SNAPPY:
         return expand_snappy(bytes, max, out, err);
     case CODEC_ZSTD:
-        return expand_zstd(bytes, max, out, err);
     case CODEC_ZLIB:
-        return expand_zlib(bytes, max, out, err);
+        return expand_stream(codec, bytes, max, out, err);
     default:
         if (bytes.nbytes > max)
             return error_set(err, DK_EOVERFLOW, "data of more than %zu bytes", max);
@@ -206,69 +168,26 @@ dk_status codec_expand(enum wire_codec codec, struct wire_bytes bytes, size_t ma
 
 /* ---- compressing ---- */
 
-/* The most that `nbytes` may become. */
-static size_t bound(enum wire_codec codec, size_t nbytes)
+static dk_status append_compressed(enum wire_codec codec, struct wire_bytes bytes,
+                                   struct vector *out)
 {
-    switch (codec) {
-    case CODEC_LZ4:
-        return sizeof(uint32_t) + (size_t)LZ4_compressBound((int)nbytes);
-    case CODEC_SNAPPY:
-        return snappy_max_compressed_length(nbytes);
-    case CODEC_ZSTD:
-        return ZSTD_compressBound(nbytes);
-    case CODEC_ZLIB:
-        return compressBound(nbytes);
-    default:
-        return nbytes;
-    }
-}
-
-static size_t compress_lz4(struct wire_bytes bytes, char *to, size_t room)
-{
+    /* The libraries' defaults, as Dask has them. */
+    static const enum compression formats[] = {[CODEC_LZ4] = COMPRESS_LZ4_BLOCK,
+                                               [CODEC_SNAPPY] = COMPRESS_SNAPPY,
+                                               [CODEC_ZSTD] = COMPRESS_ZSTD_3,
+                                               [CODEC_ZLIB] = COMPRESS_ZLIB};
     uint32_t nbytes = htole32((uint32_t)bytes.nbytes);
-    memcpy(to, &nbytes, sizeof(nbytes));
-    int n = LZ4_compress_default(bytes.data, to + sizeof(nbytes), (int)bytes.nbytes,
-                                 (int)(room - sizeof(nbytes)));
-    return n > 0 ? (size_t)n + sizeof(nbytes) : 0;
-}
-
-/* The libraries' defaults, as Dask has them. 0: the library has failed, which is for want of
- * memory. */
-static size_t compress_into(enum wire_codec codec, struct wire_bytes bytes, char *to, size_t room)
-{
-    size_t n = room;
-    uLongf zlib_n = room;
-    switch (codec) {
-    case CODEC_LZ4:
-        return compress_lz4(bytes, to, room);
-    case CODEC_SNAPPY:
-        return snappy_compress(bytes.data, bytes.nbytes, to, &n) == SNAPPY_OK ? n : 0;
-    case CODEC_ZSTD:
-        n = ZSTD_compress(to, room, bytes.data, bytes.nbytes, 3);
-        return ZSTD_isError(n) ? 0 : n;
-    case CODEC_ZLIB:
-        if (compress((Bytef *)to, &zlib_n, (const Bytef *)bytes.data, bytes.nbytes) != Z_OK)
-            return 0;
-        return zlib_n;
-    default:
-        memcpy(to, bytes.data, bytes.nbytes);
-        return bytes.nbytes;
-    }
+    if (codec == CODEC_NONE)
+        return vector_append(out, bytes.data, bytes.nbytes);
+    if (codec == CODEC_LZ4)
+        DK_TRY(vector_append(out, &nbytes, sizeof(nbytes)));
+    return compress_onto(formats[codec], bytes.nbytes ? bytes.data : "", bytes.nbytes, out);
 }
 
 dk_status codec_compress(enum wire_codec codec, struct wire_bytes bytes, struct vector *out,
                          dk_error *err)
 {
-    static const struct wire_bytes empty = {"", 0};
     if (bytes.nbytes > CODEC_NBYTES_MAX)
         return error_set(err, DK_EINVAL, "%zu bytes to compress at once", bytes.nbytes);
-    if (!bytes.nbytes)
-        bytes = empty;
-    size_t room = bound(codec, bytes.nbytes);
-    char *to = make_room(out, room);
-    size_t n = to ? compress_into(codec, bytes, to, room) : 0;
-    if (!n && (codec != CODEC_NONE || !to))
-        return error_nomem(err);
-    out->count += n;
-    return DK_OK;
+    return append_compressed(codec, bytes, out) == DK_OK ? DK_OK : error_nomem(err);
 }

@@ -11,40 +11,14 @@
 #define RAW_NBYTES (64u * 1024)
 
 struct csv_decoder {
-    struct memory *memory;
-    const struct csv_codec *codec;
-    void *state;
+    struct decompressor stream;
     char *raw;
     size_t raw_at;
     size_t raw_filled;
     int64_t left; /* compressed bytes that were not read yet; the file may end before */
-    bool is_open; /* inside a member: the file may not end here */
     bool is_zip;
     struct csv_zip_check check;
 };
-
-#define HEAD_NBYTES 16
-
-void *csv_codec_alloc(void *memory, size_t nbytes)
-{
-    if (nbytes > SIZE_MAX - HEAD_NBYTES)
-        return NULL;
-    char *block = memory_alloc(memory, nbytes + HEAD_NBYTES);
-    if (!block)
-        return NULL;
-    memcpy(block, &nbytes, sizeof nbytes);
-    return block + HEAD_NBYTES;
-}
-
-void csv_codec_free(void *memory, void *block)
-{
-    if (!block)
-        return;
-    char *start = (char *)block - HEAD_NBYTES;
-    size_t nbytes;
-    memcpy(&nbytes, start, sizeof nbytes);
-    memory_free(memory, start, nbytes + HEAD_NBYTES);
-}
 
 /* ---- which format ---- */
 
@@ -64,7 +38,7 @@ static size_t skippable_nbytes(const char *bytes, size_t nbytes)
     return 8 + (size_t)content;
 }
 
-static const struct csv_codec *codec_by_bytes(const char *first, size_t nbytes)
+static const struct stream_codec *codec_by_bytes(const char *first, size_t nbytes)
 {
     size_t skipped = skippable_nbytes(first, nbytes);
     const char *at = first;
@@ -74,20 +48,20 @@ static const struct csv_codec *codec_by_bytes(const char *first, size_t nbytes)
         skipped = skippable_nbytes(at, nbytes);
     }
     if (starts_with(at, nbytes, "\x04\x22\x4d\x18", 4))
-        return &csv_lz4;
+        return &stream_lz4;
     if (at != first || skipped || starts_with(at, nbytes, "\x28\xb5\x2f\xfd", 4))
-        return &csv_zstd;
+        return &stream_zstd;
     if (starts_with(first, nbytes, "\x1f\x8b", 2))
         return &csv_gzip;
     /* The number that a block of bzip2 begins with is pi's, that of its end pi's root. */
     if (starts_with(first, nbytes, "BZh", 3) && nbytes >= 10 &&
         (memcmp(first + 4, "1AY&SY", 6) == 0 || memcmp(first + 4, "\x17rE8P\x90", 6) == 0))
-        return &csv_bz2;
+        return &stream_bz2;
     if (starts_with(first, nbytes,
                     "\xfd"
                     "7zXZ\0",
                     6))
-        return &csv_xz;
+        return &stream_xz;
     return NULL;
 }
 
@@ -97,15 +71,15 @@ static bool is_zip(const char *first, size_t nbytes)
            starts_with(first, nbytes, "PK\x05\x06", 4);
 }
 
-static const struct csv_codec *const BY_NAME[] = {&csv_gzip, &csv_bz2, &csv_xz, &csv_zstd,
-                                                  &csv_lz4};
+static const struct stream_codec *const BY_NAME[] = {&csv_gzip, &stream_bz2, &stream_xz,
+                                                     &stream_zstd, &stream_lz4};
 
 static bool is_called(const char *compression, const char *name)
 {
     return compression && strcmp(compression, name) == 0;
 }
 
-static const struct csv_codec *codec_by_name(const char *compression)
+static const struct stream_codec *codec_by_name(const char *compression)
 {
     for (size_t i = 0; i < sizeof(BY_NAME) / sizeof(*BY_NAME); i++)
         if (is_called(compression, BY_NAME[i]->name))
@@ -130,23 +104,17 @@ dk_status csv_compression_check(const char *compression, dk_error *err)
 
 /* ---- opening ---- */
 
-static dk_status decoder_new(struct csv_input *input, const struct csv_codec *codec,
+static dk_status decoder_new(struct csv_input *input, const struct stream_codec *codec,
                              struct csv_decoder **out, dk_error *err)
 {
     struct memory *memory = input->memory;
     struct csv_decoder *decoder = memory_calloc(memory, sizeof *decoder);
     if (!decoder)
         return error_nomem(err);
-    decoder->memory = memory;
-    decoder->codec = codec;
+    decoder->stream = (struct decompressor){.memory = memory, .codec = codec};
     decoder->left = INT64_MAX;
     decoder->raw = memory_alloc(memory, RAW_NBYTES);
-    void *state = memory_calloc(memory, codec->nbytes);
-    if (state && codec->begin(state, memory) == DK_OK)
-        decoder->state = state;
-    else
-        memory_free(memory, state, codec->nbytes);
-    if (!decoder->raw || !decoder->state) {
+    if (!decoder->raw) {
         csv_decoder_free(decoder);
         return error_nomem(err);
     }
@@ -180,7 +148,7 @@ dk_status csv_decoder_open(struct csv_input *input, const char *compression, con
         return DK_OK;
     if (infers ? is_zip(first, nfirst) : is_called(compression, "zip"))
         return open_zip(input, out, err);
-    const struct csv_codec *codec =
+    const struct stream_codec *codec =
         infers ? codec_by_bytes(first, nfirst) : codec_by_name(compression);
     return codec ? decoder_new(input, codec, out, err) : DK_OK;
 }
@@ -189,18 +157,15 @@ void csv_decoder_free(struct csv_decoder *decoder)
 {
     if (!decoder)
         return;
-    if (decoder->state) {
-        decoder->codec->end(decoder->state);
-        memory_free(decoder->memory, decoder->state, decoder->codec->nbytes);
-    }
+    decompressor_deinit(&decoder->stream);
     if (decoder->raw)
-        memory_free(decoder->memory, decoder->raw, RAW_NBYTES);
-    memory_free(decoder->memory, decoder, sizeof *decoder);
+        memory_free(decoder->stream.memory, decoder->raw, RAW_NBYTES);
+    memory_free(decoder->stream.memory, decoder, sizeof *decoder);
 }
 
 bool csv_decoder_is_gzip(const struct csv_decoder *decoder)
 {
-    return decoder->codec == &csv_gzip;
+    return decoder->stream.codec == &csv_gzip;
 }
 
 /* ---- reading ---- */
@@ -223,12 +188,12 @@ static void seek_input(struct csv_decoder *decoder, struct csv_input *input, int
 }
 
 static dk_status fail_step(const struct csv_decoder *decoder, const struct csv_input *input,
-                           dk_status status, const char *fault, dk_error *err)
+                           dk_status status, dk_error *err)
 {
     if (status == DK_ENOMEM)
         return error_nomem(err);
     return error_set(err, status, "%s: damaged %s data (%s)", input->file->path,
-                     decoder->codec->name, fault);
+                     decoder->stream.codec->name, decoder->stream.fault);
 }
 
 /* Decompresses what is at hand; `*is_over` is set when nothing can follow. */
@@ -236,32 +201,31 @@ static dk_status fail_step(const struct csv_decoder *decoder, const struct csv_i
 static dk_status step(struct csv_decoder *decoder, struct csv_input *input, char *out,
                       size_t nbytes, size_t *ngot, bool *is_over, dk_error *err)
 {
-    const char *fault = "bad data";
     if (decoder->raw_at == decoder->raw_filled)
         DK_TRY(refill(decoder, input, err));
-    struct csv_step step = {.in = decoder->raw + decoder->raw_at,
-                            .nin = decoder->raw_filled - decoder->raw_at,
-                            .out = out,
-                            .nout = nbytes,
-                            .is_last = decoder->raw_filled == 0 || decoder->left == 0,
-                            .chunks = input->chunks,
-                            .end_offset = input->at};
+    struct gzip_position position = {.chunks = input->chunks, .end_offset = input->at};
+    struct stream_step step = {.in = decoder->raw + decoder->raw_at,
+                               .nin = decoder->raw_filled - decoder->raw_at,
+                               .out = out,
+                               .nout = nbytes,
+                               .is_last = decoder->raw_filled == 0 || decoder->left == 0,
+                               .context = &position};
     size_t nin = step.nin;
     *ngot = 0;
-    *is_over = nin == 0 && !decoder->is_open;
+    *is_over = nin == 0 && !decoder->stream.is_open;
     if (*is_over)
         return DK_OK;
-    dk_status status = decoder->codec->step(decoder->state, &step, &decoder->is_open, &fault);
+    dk_status status = decompressor_step(&decoder->stream, &step);
     if (status != DK_OK)
-        return fail_step(decoder, input, status, fault, err);
+        return fail_step(decoder, input, status, err);
     *ngot = nbytes - step.nout;
     decoder->raw_at = decoder->raw_filled - step.nin;
-    if (step.seek_to)
-        seek_input(decoder, input, step.seek_to);
+    if (position.seek_to)
+        seek_input(decoder, input, position.seek_to);
     /* The library may still hold output when the file has been read. */
-    if (nin == 0 && *ngot == 0 && decoder->is_open)
+    if (nin == 0 && *ngot == 0 && decoder->stream.is_open)
         return error_set(err, DK_EPARSE, "%s: the %s data is cut off (truncated file)",
-                         input->file->path, decoder->codec->name);
+                         input->file->path, decoder->stream.codec->name);
     return DK_OK;
 }
 

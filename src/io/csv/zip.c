@@ -224,7 +224,7 @@ dk_status csv_zip_find(struct csv_input *input, struct csv_zip_entry *out, dk_er
     uint64_t offset = file.offset + HEAD_NBYTES + get2(head + 26) + get2(head + 28);
     if (memcmp(head, "PK\x03\x04", 4) != 0 || offset > INT64_MAX || file.nbytes > INT64_MAX)
         return damaged(input, err);
-    *out = (struct csv_zip_entry){.codec = file.method ? &csv_deflate : &csv_stored,
+    *out = (struct csv_zip_entry){.codec = file.method ? &stream_deflate : &stream_stored,
                                   .offset = (int64_t)offset,
                                   .nbytes = (int64_t)file.nbytes,
                                   .check = {.expected = file.sum}};

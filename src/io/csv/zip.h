@@ -11,7 +11,7 @@ struct csv_zip_check {
 };
 
 struct csv_zip_entry {
-    const struct csv_codec *codec;
+    const struct stream_codec *codec;
     int64_t offset; /* of its bytes in the archive */
     int64_t nbytes; /* compressed */
     struct csv_zip_check check;

@@ -1,7 +1,6 @@
 #include "io/ipc/batch.h"
 
 #include <errno.h>
-#include <lz4frame.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -9,6 +8,7 @@
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 #include "column/vec.h"
+#include "compression/stream.h"
 #include "io/parquet/footer.h"
 
 /* ---- bodies ---- */
@@ -184,24 +184,13 @@ static dk_status lend(const struct ipc_open_batch *batch, int64_t nbuffers, stru
 
 #define SLACK 8 /* behind expanded bytes, for loops that read whole words */
 
-static dk_status expand_lz4(const char *from, size_t nfrom, char *to, size_t nto, dk_error *err)
+static dk_status expand_lz4(struct memory *memory, const char *from, size_t nfrom, char *to,
+                            size_t nto, dk_error *err)
 {
-    LZ4F_dctx *context = NULL;
-    if (LZ4F_isError(LZ4F_createDecompressionContext(&context, LZ4F_VERSION)))
+    dk_status status = decompress_exactly(memory, &stream_lz4, from, nfrom, to, nto);
+    if (status == DK_ENOMEM)
         return error_nomem(err);
-    size_t left = 1;
-    while (nfrom && left && !LZ4F_isError(left)) {
-        size_t nin = nfrom, nout = nto;
-        left = LZ4F_decompress(context, to, &nout, from, &nin, NULL);
-        if (!nin && !nout)
-            break;
-        from += nin;
-        nfrom -= nin;
-        to += nout;
-        nto -= nout;
-    }
-    (void)LZ4F_freeDecompressionContext(context);
-    return !left && !nto ? DK_OK : error_set(err, DK_EPARSE, "its lz4 data is damaged");
+    return status == DK_OK ? DK_OK : error_set(err, DK_EPARSE, "its lz4 data is damaged");
 }
 
 /* In front of the bytes is how many they are; -1: they were not compressed. */
@@ -228,9 +217,10 @@ static dk_status expand(struct ipc_open_batch *batch, struct lent *lent, const c
     if (!to)
         return error_nomem(err);
     memset(to + length, 0, SLACK);
-    DK_TRY(batch->codec == PARQUET_LZ4 ? expand_lz4(*bytes, *nbytes, to, (size_t)length, err)
-                                       : parquet_expand(batch->codecs, batch->codec, *bytes,
-                                                        *nbytes, to, (size_t)length, err));
+    DK_TRY(batch->codec == PARQUET_LZ4
+               ? expand_lz4(lent->memory, *bytes, *nbytes, to, (size_t)length, err)
+               : parquet_expand(batch->codecs, batch->codec, *bytes, *nbytes, to, (size_t)length,
+                                err));
     *bytes = to;
     *nbytes = (size_t)length;
     return DK_OK;

@@ -1,6 +1,4 @@
 /* Arrow files and streams as formats to write. */
-#include <lz4frame.h>
-
 #include <cdask/arrow.h>
 
 #include "column/bits.h"
@@ -12,7 +10,8 @@
 #include "io/arrow/logical.h"
 #include "io/arrow/nested.h"
 #include "io/arrow/schema_message.h"
-#include "io/parquet/compress.h"
+#include "compression/compress.h"
+#include "io/parquet/pages.h"
 #include "io/parquet/write_pandas.h"
 #include "io/target.h"
 
@@ -56,24 +55,14 @@ static void put_pair(struct body *body, struct vector *pairs, int64_t first, int
         body->bytes.failed = true;
 }
 
-static size_t pack_lz4(struct body *body, const void *bytes, size_t nbytes)
-{
-    LZ4F_preferences_t wanted = {.frameInfo.contentSize = nbytes};
-    size_t most = LZ4F_compressFrameBound(nbytes, &wanted);
-    if (parquet_buffer_reserve(&body->packed, body->memory, most) != DK_OK) {
-        body->bytes.failed = true;
-        return 0;
-    }
-    size_t n = LZ4F_compressFrame(body->packed.data, most, bytes, nbytes, &wanted);
-    return LZ4F_isError(n) ? 0 : n;
-}
-
 static size_t pack(struct body *body, const void *bytes, size_t nbytes)
 {
     size_t n = 0;
-    if (body->codec == PARQUET_LZ4)
-        return pack_lz4(body, bytes, nbytes);
-    if (parquet_compress(body->codec, body->memory, bytes, nbytes, &body->packed, &n) != DK_OK)
+    enum compression format = body->codec == PARQUET_LZ4 ? COMPRESS_LZ4_FRAME : COMPRESS_ZSTD_1;
+    size_t room = compress_bound(format, nbytes);
+    if (parquet_buffer_reserve(&body->packed, body->memory, room) == DK_OK)
+        n = compress_into(format, body->memory, bytes, nbytes, body->packed.data);
+    if (!n)
         body->bytes.failed = true;
     return n;
 }

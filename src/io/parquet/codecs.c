@@ -7,11 +7,10 @@
 
 #define ZSTD_STATIC_LINKING_ONLY /* ZSTD_createDCtx_advanced */
 #include <lz4.h>
-#include <zlib.h>
 #include <zstd.h>
 #include <zstd_errors.h>
 
-#include "io/csv/decode.h"
+#include "compression/stream.h"
 #include "io/parquet/snappy.h"
 
 /* Name, and how many bytes one compressed byte can hold at most. */
@@ -53,38 +52,13 @@ static dk_status damaged(int32_t codec, dk_error *err)
 
 /* ---- gzip ---- */
 
-/* Several members may follow each other. */
-static dk_status inflate_all(z_stream *stream, dk_error *err)
-{
-    int result = Z_OK;
-    while (result == Z_OK && stream->avail_out) {
-        result = inflate(stream, Z_NO_FLUSH);
-        if (result == Z_STREAM_END && stream->avail_out && stream->avail_in)
-            result = inflateReset(stream);
-    }
-    if (result == Z_MEM_ERROR)
-        return error_nomem(err);
-    return stream->avail_out ? damaged(PARQUET_GZIP, err) : DK_OK;
-}
-
-static void *alloc_for_zlib(void *memory, unsigned count, unsigned nbytes)
-{
-    return csv_codec_alloc(memory, (size_t)count * nbytes);
-}
-
 static dk_status expand_gzip(struct memory *memory, const char *from, size_t nfrom, char *to,
                              size_t nto, dk_error *err)
 {
-    z_stream stream = {.zalloc = alloc_for_zlib, .zfree = csv_codec_free, .opaque = memory};
-    if (inflateInit2(&stream, 15 + 32) != Z_OK) /* by its head: gzip or zlib */
+    dk_status status = decompress_exactly(memory, &stream_zlib, from, nfrom, to, nto);
+    if (status == DK_ENOMEM)
         return error_nomem(err);
-    memcpy(&stream.next_in, &from, sizeof(char *)); /* zlib knows no const */
-    stream.avail_in = (uInt)nfrom;
-    stream.next_out = (Bytef *)to;
-    stream.avail_out = (uInt)nto;
-    dk_status status = inflate_all(&stream, err);
-    inflateEnd(&stream);
-    return status;
+    return status == DK_OK ? DK_OK : damaged(PARQUET_GZIP, err);
 }
 
 /* ---- zstd ---- */
@@ -94,7 +68,7 @@ static dk_status expand_zstd(struct parquet_codecs *codecs, const char *from, si
 {
     if (!codecs->zstd)
         codecs->zstd = ZSTD_createDCtx_advanced(
-            (ZSTD_customMem){csv_codec_alloc, csv_codec_free, codecs->memory});
+            (ZSTD_customMem){compression_alloc, compression_free, codecs->memory});
     if (!codecs->zstd)
         return error_nomem(err);
     size_t n = ZSTD_decompressDCtx(codecs->zstd, to, nto, from, nfrom);

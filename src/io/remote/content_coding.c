@@ -27,73 +27,26 @@ enum content_coding content_coding_of(const char *header)
 
 /* A body that does not begin as its header says is taken as it is. Some servers send "deflate"
  * without the frame of zlib. */
-static dk_status begin_decoding(struct content_decoder *decoder, unsigned char first)
+static const struct stream_codec *choose_codec(enum content_coding coding, unsigned char first)
 {
-    enum content_coding coding = decoder->coding;
-    decoder->has_begun = true;
-    if ((coding == CODING_GZIP && first != 0x1f) ||
-        (coding == CODING_ZSTD && first != 0x28 && first >> 4 != 5))
-        coding = decoder->coding = CODING_NONE;
-    if (coding == CODING_NONE)
-        return DK_OK;
-    if (coding == CODING_ZSTD)
-        return (decoder->zstd = ZSTD_createDStream()) ? DK_OK : DK_ENOMEM;
-    int bits = coding == CODING_GZIP         ? MAX_WBITS + 16
-               : (first & 0xf) == Z_DEFLATED ? MAX_WBITS
-                                             : -MAX_WBITS;
-    return inflateInit2(&decoder->zlib, bits) == Z_OK ? DK_OK : DK_ENOMEM;
-}
-
-/* One stream may follow another, in both formats. */
-static dk_status inflate_some(struct content_decoder *decoder, struct cursor *in, char *to,
-                              size_t *nbytes)
-{
-    z_stream *zlib = &decoder->zlib;
-    zlib->next_in = (const Bytef *)in->at;
-    zlib->avail_in = (uInt)(in->end - in->at);
-    zlib->next_out = (Bytef *)to;
-    zlib->avail_out = (uInt)*nbytes;
-    int result = inflate(zlib, Z_NO_FLUSH);
-    in->at = (const char *)zlib->next_in;
-    *nbytes -= zlib->avail_out;
-    if (result == Z_BUF_ERROR) /* it had nothing to do */
-        return DK_OK;
-    decoder->is_inside = result != Z_STREAM_END;
-    result = result == Z_STREAM_END ? inflateReset(zlib) : result;
-    return result == Z_OK ? DK_OK : result == Z_MEM_ERROR ? DK_ENOMEM : DK_EPARSE;
-}
-
-static dk_status expand_zstd(struct content_decoder *decoder, struct cursor *in, void *to,
-                             size_t *nbytes)
-{
-    ZSTD_inBuffer from = {in->at, (size_t)(in->end - in->at), 0};
-    ZSTD_outBuffer out = {to, *nbytes, 0};
-    size_t left = ZSTD_decompressStream(decoder->zstd, &out, &from);
-    in->at += from.pos;
-    *nbytes = out.pos;
-    if (from.pos || out.pos)
-        decoder->is_inside = left != 0;
-    return ZSTD_isError(left) ? DK_EPARSE : DK_OK;
+    if (coding == CODING_GZIP && first == 0x1f)
+        return &stream_zlib;
+    if (coding == CODING_ZSTD && (first == 0x28 || first >> 4 == 5))
+        return &stream_zstd;
+    if (coding == CODING_DEFLATE)
+        return (first & 0xf) == 8 ? &stream_zlib : &stream_deflate;
+    return &stream_stored;
 }
 
 dk_status content_decode(struct content_decoder *decoder, struct cursor *in, char *to,
                          size_t *nbytes)
 {
-    size_t left = (size_t)(in->end - in->at);
-    if (!decoder->has_begun && left)
-        DK_TRY(begin_decoding(decoder, (unsigned char)*in->at));
-    if (decoder->has_begun && decoder->coding != CODING_NONE)
-        return decoder->zstd ? expand_zstd(decoder, in, to, nbytes)
-                             : inflate_some(decoder, in, to, nbytes);
-    *nbytes = left < *nbytes ? left : *nbytes;
-    memcpy(to, in->at, *nbytes);
-    in->at += *nbytes;
+    struct stream_step step = {.in = in->at, .nin = cursor_left(in), .nout = *nbytes};
+    step.out = to;
+    if (!decoder->stream.codec && step.nin)
+        decoder->stream.codec = choose_codec(decoder->coding, (unsigned char)*in->at);
+    DK_TRY(decompressor_step(&decoder->stream, &step));
+    in->at = step.in;
+    *nbytes -= step.nout;
     return DK_OK;
-}
-
-void content_decoder_deinit(struct content_decoder *decoder)
-{
-    if (decoder->zlib.state)
-        inflateEnd(&decoder->zlib);
-    ZSTD_freeDStream(decoder->zstd);
 }

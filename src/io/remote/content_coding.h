@@ -2,12 +2,8 @@
 #ifndef IO_REMOTE_CONTENT_CODING_H
 #define IO_REMOTE_CONTENT_CODING_H
 
-#define ZLIB_CONST
-#include <zlib.h>
-#include <zstd.h>
-
 #include "base/cursor.h"
-#include "base/error.h"
+#include "compression/stream.h"
 
 enum content_coding { CODING_NONE, CODING_GZIP, CODING_DEFLATE, CODING_ZSTD, CODING_UNSUPPORTED };
 
@@ -15,19 +11,15 @@ enum content_coding { CODING_NONE, CODING_GZIP, CODING_DEFLATE, CODING_ZSTD, COD
  * stores send whatever they were given, such as "utf-8". */
 enum content_coding content_coding_of(const char *header);
 
-/* Starts as zeros, with its `coding`. */
+/* Starts as zeros, with its `coding` and `stream.memory`. */
 struct content_decoder {
     enum content_coding coding;
-    bool has_begun;
-    bool is_inside; /* of a compressed stream, so the body cannot end here */
-    z_stream zlib;
-    ZSTD_DStream *zstd;
+    struct decompressor stream; /* the first byte chooses its codec */
 };
 
 /* Moves bytes from `in`, which may be any, to `to`, until either ends. `*nbytes` is the room, and
  * afterwards what has been filled.   Errors: DK_EPARSE, DK_ENOMEM. */
 dk_status content_decode(struct content_decoder *decoder, struct cursor *in, char *to,
                          size_t *nbytes) DK_NODISCARD;
-void content_decoder_deinit(struct content_decoder *decoder);
 
 #endif

@@ -169,8 +169,10 @@ void downloads_close(struct transfers *transfers)
 dk_status download_init(struct download *download, struct memory *memory, const char *url,
                         enum content_coding coding, dk_error *err)
 {
-    *download = (struct download){
-        .transfers = transfers_of(memory), .url = url, .decoder.coding = coding, .fd = -1};
+    *download = (struct download){.transfers = transfers_of(memory),
+                                  .url = url,
+                                  .decoder = {.coding = coding, .stream.memory = memory},
+                                  .fd = -1};
     download->piece = download->transfers ? memory_alloc_bulk(memory, PIECE_NBYTES) : NULL;
     return download->piece ? DK_OK : error_nomem(err);
 }
@@ -181,7 +183,7 @@ void download_deinit(struct download *download)
         return;
     if (download->fd >= 0)
         close(download->fd);
-    content_decoder_deinit(&download->decoder);
+    decompressor_deinit(&download->decoder.stream);
     memory_free(download->transfers->memory, download->piece, PIECE_NBYTES);
     download->piece = NULL;
 }

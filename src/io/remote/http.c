@@ -190,7 +190,7 @@ static dk_status finish_download(struct http_call *call, dk_error *err)
         return http_refusal(call->request->url, response, "", err);
     if (!call->download.piece)
         DK_TRY(begin_download(call, err));
-    response->may_retry = call->download.decoder.is_inside;
+    response->may_retry = call->download.decoder.stream.is_open;
     if (response->may_retry)
         return error_set(err, DK_EIO, "%s: the response ends too early, after %lld bytes",
                          call->request->url, (long long)response->nreceived);

@@ -3,16 +3,16 @@
 #include <zstd.h>
 #include <zstd_errors.h>
 
-#include "io/csv/decode.h"
+#include "compression/stream.h"
 
 static dk_status begin(void *state, struct memory *memory)
 {
     ZSTD_DCtx **zstd = state;
-    *zstd = ZSTD_createDCtx_advanced((ZSTD_customMem){csv_codec_alloc, csv_codec_free, memory});
+    *zstd = ZSTD_createDCtx_advanced((ZSTD_customMem){compression_alloc, compression_free, memory});
     return *zstd ? DK_OK : DK_ENOMEM;
 }
 
-static dk_status step(void *state, struct csv_step *step, bool *is_open, const char **fault)
+static dk_status step(void *state, struct stream_step *step, bool *is_open, const char **fault)
 {
     ZSTD_DCtx **zstd = state;
     ZSTD_inBuffer in = {step->in, step->nin, 0};
@@ -22,7 +22,7 @@ static dk_status step(void *state, struct csv_step *step, bool *is_open, const c
         *fault = ZSTD_getErrorName(left);
         return ZSTD_getErrorCode(left) == ZSTD_error_memory_allocation ? DK_ENOMEM : DK_EPARSE;
     }
-    csv_step_advance(step, in.pos, out.pos);
+    stream_step_advance(step, in.pos, out.pos);
     *is_open = left != 0;
     return DK_OK;
 }
@@ -33,4 +33,4 @@ static void end(void *state)
     (void)ZSTD_freeDCtx(*zstd);
 }
 
-const struct csv_codec csv_zstd = {"zstd", sizeof(ZSTD_DCtx *), begin, step, end};
+const struct stream_codec stream_zstd = {"zstd", sizeof(ZSTD_DCtx *), begin, step, end};

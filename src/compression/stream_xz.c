@@ -1,7 +1,7 @@
 /* xz by liblzma, which also reads the .lzma files of old. */
 #include <lzma.h>
 
-#include "io/csv/decode.h"
+#include "compression/stream.h"
 
 struct state {
     lzma_stream stream;
@@ -10,20 +10,20 @@ struct state {
 
 static void *allocate(void *memory, size_t items, size_t nbytes)
 {
-    return csv_codec_alloc(memory, items * nbytes);
+    return compression_alloc(memory, items * nbytes);
 }
 
 static dk_status begin(void *opaque, struct memory *memory)
 {
     struct state *state = opaque;
-    state->allocator = (lzma_allocator){allocate, csv_codec_free, memory};
+    state->allocator = (lzma_allocator){allocate, compression_free, memory};
     state->stream = (lzma_stream)LZMA_STREAM_INIT;
     state->stream.allocator = &state->allocator;
     lzma_ret code = lzma_auto_decoder(&state->stream, UINT64_MAX, LZMA_CONCATENATED);
     return code == LZMA_OK ? DK_OK : DK_ENOMEM;
 }
 
-static dk_status step(void *opaque, struct csv_step *step, bool *is_open, const char **fault)
+static dk_status step(void *opaque, struct stream_step *step, bool *is_open, const char **fault)
 {
     struct state *state = opaque;
     lzma_stream *stream = &state->stream;
@@ -32,10 +32,7 @@ static dk_status step(void *opaque, struct csv_step *step, bool *is_open, const 
     stream->next_out = (uint8_t *)step->out;
     stream->avail_out = step->nout;
     lzma_ret code = lzma_code(stream, step->is_last ? LZMA_FINISH : LZMA_RUN);
-    step->in = (const char *)stream->next_in;
-    step->nin = stream->avail_in;
-    step->out = (char *)stream->next_out;
-    step->nout = stream->avail_out;
+    stream_step_advance(step, step->nin - stream->avail_in, step->nout - stream->avail_out);
     *is_open = code != LZMA_STREAM_END;
     if (code == LZMA_OK || code == LZMA_STREAM_END || code == LZMA_BUF_ERROR)
         return DK_OK;
@@ -51,4 +48,4 @@ static void end(void *opaque)
     lzma_end(&state->stream);
 }
 
-const struct csv_codec csv_xz = {"xz", sizeof(struct state), begin, step, end};
+const struct stream_codec stream_xz = {"xz", sizeof(struct state), begin, step, end};

@@ -3,7 +3,7 @@
 #include <limits.h>
 #include <string.h>
 
-#include "io/csv/decode.h"
+#include "compression/stream.h"
 
 struct state {
     struct memory *memory;
@@ -13,13 +13,13 @@ struct state {
 
 static void *allocate(void *memory, int items, int nbytes)
 {
-    return csv_codec_alloc(memory, (size_t)items * (size_t)nbytes);
+    return compression_alloc(memory, (size_t)items * (size_t)nbytes);
 }
 
 static dk_status begin_member(struct state *state)
 {
     state->stream =
-        (bz_stream){.bzalloc = allocate, .bzfree = csv_codec_free, .opaque = state->memory};
+        (bz_stream){.bzalloc = allocate, .bzfree = compression_free, .opaque = state->memory};
     state->is_ready = BZ2_bzDecompressInit(&state->stream, 0, 0) == BZ_OK;
     return state->is_ready ? DK_OK : DK_ENOMEM;
 }
@@ -38,7 +38,7 @@ static dk_status begin(void *opaque, struct memory *memory)
     return DK_OK;
 }
 
-static dk_status step(void *opaque, struct csv_step *step, bool *is_open, const char **fault)
+static dk_status step(void *opaque, struct stream_step *step, bool *is_open, const char **fault)
 {
     struct state *state = opaque;
     bz_stream *stream = &state->stream;
@@ -51,10 +51,7 @@ static dk_status step(void *opaque, struct csv_step *step, bool *is_open, const 
     stream->next_out = step->out;
     stream->avail_out = nout;
     int code = BZ2_bzDecompress(stream);
-    step->in += nin - stream->avail_in;
-    step->nin -= nin - stream->avail_in;
-    step->out += nout - stream->avail_out;
-    step->nout -= nout - stream->avail_out;
+    stream_step_advance(step, nin - stream->avail_in, nout - stream->avail_out);
     *is_open = code != BZ_STREAM_END;
     if (code == BZ_STREAM_END)
         end_member(state);
@@ -69,4 +66,4 @@ static void end(void *opaque)
     end_member(opaque);
 }
 
-const struct csv_codec csv_bz2 = {"bz2", sizeof(struct state), begin, step, end};
+const struct stream_codec stream_bz2 = {"bz2", sizeof(struct state), begin, step, end};

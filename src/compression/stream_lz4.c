@@ -3,7 +3,7 @@
 #include <lz4frame.h>
 #include <string.h>
 
-#include "io/csv/decode.h"
+#include "compression/stream.h"
 
 static dk_status begin(void *state, struct memory *memory)
 {
@@ -12,7 +12,7 @@ static dk_status begin(void *state, struct memory *memory)
     return LZ4F_isError(LZ4F_createDecompressionContext(lz4, LZ4F_VERSION)) ? DK_ENOMEM : DK_OK;
 }
 
-static dk_status step(void *state, struct csv_step *step, bool *is_open, const char **fault)
+static dk_status step(void *state, struct stream_step *step, bool *is_open, const char **fault)
 {
     LZ4F_dctx **lz4 = state;
     size_t nin = step->nin;
@@ -22,7 +22,7 @@ static dk_status step(void *state, struct csv_step *step, bool *is_open, const c
         *fault = LZ4F_getErrorName(left);
         return strstr(*fault, "allocation") ? DK_ENOMEM : DK_EPARSE;
     }
-    csv_step_advance(step, nin, nout);
+    stream_step_advance(step, nin, nout);
     *is_open = left != 0;
     return DK_OK;
 }
@@ -33,4 +33,4 @@ static void end(void *state)
     (void)LZ4F_freeDecompressionContext(*lz4);
 }
 
-const struct csv_codec csv_lz4 = {"lz4", sizeof(LZ4F_dctx *), begin, step, end};
+const struct stream_codec stream_lz4 = {"lz4", sizeof(LZ4F_dctx *), begin, step, end};
