@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/float_parse.h"
 #include "base/plain.h"
 
 /* What is longer is no span of time. */
@@ -63,41 +64,6 @@ static bool squeeze(const char *text, size_t nbytes, char out[LENGTH_MAX + 2])
     return length > 0;
 }
 
-/* Digits into `number`, as long as there are any; how many there were. */
-static int read_digits(const char **at, long double *number)
-{
-    int count = 0;
-    for (; is_digit(**at); (*at)++, count++)
-        *number = *number * 10 + (**at - '0');
-    return count;
-}
-
-/* A decimal number, all of `at`: strtod() would ask the locale what a point is. In long double, so
- * that only the last step rounds. */
-static bool read_number(const char *at, double *out)
-{
-    long double number = 0, exponent = 0;
-    int ndecimals = 0, sign = 1;
-    int ndigits = read_digits(&at, &number);
-    if (*at == '.') {
-        at++;
-        ndecimals = read_digits(&at, &number);
-    }
-    if (ndigits + ndecimals == 0)
-        return false;
-    if (*at == 'e' || *at == 'E') {
-        at++;
-        if (*at == '+' || *at == '-')
-            sign = *at++ == '-' ? -1 : 1;
-        if (read_digits(&at, &exponent) == 0)
-            return false;
-    }
-    /* No negative power is exact, and long double is only a double on Apple's processors. */
-    long double power = sign * exponent - ndecimals;
-    *out = (double)(power < 0 ? number / powl(10, -power) : number * powl(10, power));
-    return *at == '\0';
-}
-
 static const struct unit *find_unit(const char *name)
 {
     for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++)
@@ -117,8 +83,7 @@ dk_status timedelta_parse(const char *text, size_t nbytes, double *seconds, dk_e
     while (at > 0 && is_letter(number[at - 1]))
         at--;
     memcpy(suffix, number + at, strlen(number + at) + 1);
-    number[at] = '\0';
-    if (!read_number(number, seconds))
+    if (!float_parse_decimal(number, number + at, seconds))
         return error_set(err, DK_EPARSE, "not a duration: '%.*s'", shown, text);
     const struct unit *unit = find_unit(*suffix ? suffix : "s");
     if (!unit)

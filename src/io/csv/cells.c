@@ -191,7 +191,7 @@ static bool parse_whole_float(const struct csv_converter *converter, struct csv_
                               int64_t *out)
 {
     double value;
-    return converter->is_given && csv_float_parse(slice.text, slice.text + slice.nbytes, &value) &&
+    return converter->is_given && float_parse(slice.text, slice.text + slice.nbytes, &value) &&
            csv_whole_of_float(slice.text, slice.nbytes, out);
 }
 
@@ -306,7 +306,7 @@ static dk_status parse_float(struct csv_converter *converter, const char *start,
     if (csv_words_is_missing(converter->words, slice.text, slice.nbytes))
         return DK_OK;
     DK_TRY(csv_cell_number(converter, slice, &slice));
-    *ok = csv_float_parse(slice.text, slice.text + slice.nbytes, out);
+    *ok = float_parse(slice.text, slice.text + slice.nbytes, out);
     return DK_OK;
 }
 

@@ -99,7 +99,7 @@ bool csv_text_is_valid(const char *text, size_t nbytes);
 /* The cell without blanks around it, as numbers may have them. */
 struct csv_slice csv_slice_strip(struct csv_slice slice);
 
-/* The cell as csv_whole_parse() and csv_float_parse() read numbers: without blanks around it, with
+/* The cell as csv_whole_parse() and float_parse() read numbers: without blanks around it, with
  * a point and without marks of thousands; empty when it can be none. Valid until the next one.
  * Errors: DK_ENOMEM. */
 dk_status csv_cell_number(struct csv_converter *converter, struct csv_slice cell,

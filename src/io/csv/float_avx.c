@@ -90,9 +90,9 @@ static inline TARGET double set_sign(double value, size_t is_minus)
 static double divide_or_multiply(uint64_t mantissa, size_t ndecimals)
 {
     double result = 0;
-    if (mantissa < CSV_EXACT_MANTISSA)
-        return csv_float_divide(mantissa, ndecimals);
-    (void)csv_float_product(mantissa, -(int)ndecimals, &result); /* far from too big or small */
+    if (mantissa < FLOAT_EXACT_MANTISSA)
+        return float_divide(mantissa, ndecimals);
+    (void)float_scale_normal(mantissa, -(int)ndecimals, &result); /* far from too big or small */
     return result;
 }
 
@@ -130,9 +130,9 @@ static inline TARGET bool read_cell(const char *text, const char *end, __m128i p
     /* Exact when it comes out below 2^53; a larger one, rounded or not, does not. */
     __m128d halves = _mm_mul_pd(_mm_cvtepi32_pd(add_up(values)), _mm_set_pd(1, 1e8));
     double mantissa = _mm_cvtsd_f64(_mm_add_sd(halves, _mm_unpackhi_pd(halves, halves)));
-    if (__builtin_expect(mantissa >= (double)CSV_EXACT_MANTISSA, 0))
+    if (__builtin_expect(mantissa >= (double)FLOAT_EXACT_MANTISSA, 0))
         return read_long(text, end, point, out);
-    *out = set_sign(mantissa / csv_exact_powers[shape.ndigits - shape.nwhole], shape.is_minus);
+    *out = set_sign(mantissa / float_exact_powers[shape.ndigits - shape.nwhole], shape.is_minus);
     return true;
 }
 

@@ -134,7 +134,7 @@ static inline CSV_AVX2 bool read_group(const struct group *group, char point, do
         _mm256_subs_epu8(_mm256_max_epu8(digits.even, digits.odd), _mm256_set1_epi8(9));
     __m256d mantissas = add_up(&digits);
     __m256d inexact =
-        _mm256_cmp_pd(mantissas, _mm256_set1_pd((double)CSV_EXACT_MANTISSA), _CMP_GE_OQ);
+        _mm256_cmp_pd(mantissas, _mm256_set1_pd((double)FLOAT_EXACT_MANTISSA), _CMP_GE_OQ);
     __m256d results = _mm256_div_pd(
         mantissas, _mm256_setr_pd(digits.points[0]->divisor, digits.points[1]->divisor,
                                   digits.points[2]->divisor, digits.points[3]->divisor));

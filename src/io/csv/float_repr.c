@@ -35,7 +35,7 @@ static int log10_of_binary(int e, bool is_power)
 /* The 128 bits of 10^power, rounded up. */
 static void find_power(int power, uint64_t *high, uint64_t *low)
 {
-    const uint64_t *factor = csv_float_powers[power - CSV_FLOAT_MIN_POWER];
+    const uint64_t *factor = float_powers[power - FLOAT_MIN_POWER];
     bool is_cut = power < -27 || power > 55; /* the others are exact, or rounded up already */
     *low = factor[1] + is_cut;
     *high = factor[0] + (is_cut && *low == 0);
@@ -44,8 +44,8 @@ static void find_power(int power, uint64_t *high, uint64_t *low)
 /* The leading 64 bits of the product; the lowest also says whether anything lies below it. */
 static uint64_t multiply(uint64_t high, uint64_t low, uint64_t factor)
 {
-    csv_uint128 lower = (csv_uint128)low * factor;
-    csv_uint128 upper = (csv_uint128)high * factor + (uint64_t)(lower >> 64);
+    uint128 lower = (uint128)low * factor;
+    uint128 upper = (uint128)high * factor + (uint64_t)(lower >> 64);
     return (uint64_t)(upper >> 64) | ((uint64_t)upper > 1);
 }
 

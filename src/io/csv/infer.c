@@ -26,7 +26,7 @@ static unsigned see_number(const struct csv_words *words, struct csv_slice numbe
     case CSV_NOT_WHOLE:
         break;
     }
-    if (!csv_float_parse(number.text, number.text + number.nbytes, &value))
+    if (!float_parse(number.text, number.text + number.nbytes, &value))
         return CSV_SEEN_TEXT;
     return csv_words_has_float(words, value) ? CSV_SEEN_MISSING : CSV_SEEN_FLOAT;
 }

@@ -51,7 +51,7 @@ static dk_status add_given(struct csv_words *words, struct arena *arena, const c
         return DK_ENOMEM;
     memcpy(text, given, nbytes);
     add_word(words, text);
-    if (!csv_float_parse(text, text + nbytes, &number->value))
+    if (!float_parse(text, text + nbytes, &number->value))
         return DK_OK;
     number->is_whole = csv_whole_of_float(text, nbytes, &number->whole);
     words->nnumbers++;

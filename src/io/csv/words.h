@@ -69,7 +69,7 @@ static inline bool csv_marks_are_plain(const struct csv_marks *marks)
 }
 
 /* Writes a number that has these marks to `out`, which has room for `nbytes`, as
- * csv_float_parse() reads numbers. Returns its length; 0 when it cannot be a number. */
+ * float_parse() reads numbers. Returns its length; 0 when it cannot be a number. */
 size_t csv_marks_translate(const struct csv_marks *marks, const char *text, size_t nbytes,
                            char *out);
 

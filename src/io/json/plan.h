@@ -42,7 +42,7 @@ struct json_reader {
     bool at_end;
 };
 
-/* What csv_float_parse() may look at behind a number. */
+/* What csv_float_fast() may look at behind a number. */
 #define JSON_SLACK 8
 
 /* Opens the file for the lines that begin after `offset` (0: from the first one), up to `end`. */

@@ -46,8 +46,7 @@ static bool read_whole(const char *begin, const char *end, bool *is_negative, ui
     }
     if (at == end)
         return true;
-    if (!csv_float_parse(begin, end, &real) || real != trunc(real) ||
-        fabs(real) >= 9007199254740992.0)
+    if (!float_parse(begin, end, &real) || real != trunc(real) || fabs(real) >= 9007199254740992.0)
         return false;
     *out = (uint64_t)fabs(real);
     return true;
@@ -96,7 +95,7 @@ bool json_read_float(const struct json_value *value, double *out)
         return true;
     if (!find_number(value, &begin, &end))
         return read_infinity(value, out);
-    return csv_float_fast(begin, end, '.', out) || csv_float_parse(begin, end, out);
+    return csv_float_fast(begin, end, '.', out) || float_parse(begin, end, out);
 }
 
 /* The whole units and the rest are scaled apart, which rounds as pandas.to_datetime does. */

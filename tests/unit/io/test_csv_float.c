@@ -42,7 +42,7 @@ static void expect_column(const char *text, size_t nbytes, size_t place, char se
     size_t nread = csv_floats_avx2(&cells, 0, '.', ours);
     bool are_same = nread >= csv_floats_avx(&cells, 0, '.', theirs);
     for (size_t i = 0; i < nread; i++)
-        are_same &= csv_float_parse(csv_cell_start(&cells, i), csv_cell_end(&cells, i), theirs) &&
+        are_same &= float_parse(csv_cell_start(&cells, i), csv_cell_end(&cells, i), theirs) &&
                     memcmp(&ours[i], theirs, 8) == 0;
     if (!are_same)
         fail_msg("'%.*s' at %zu between '%c', avx2: %zu cells", (int)nbytes, text, place, separator,
@@ -50,7 +50,7 @@ static void expect_column(const char *text, size_t nbytes, size_t place, char se
     free(bytes);
 }
 
-/* Compares one cell, which has only its padding around it, with what csv_float_parse() makes of it:
+/* Compares one cell, which has only its padding around it, with what float_parse() makes of it:
  * the same number, or none. `must` asks for a number. */
 static void expect_avx(const char *text, size_t nbytes, bool must)
 {
@@ -67,7 +67,7 @@ static void expect_avx(const char *text, size_t nbytes, bool must)
         if (must && !is_read)
             fail_msg("'%.*s' was refused", (int)nbytes, text);
         if (is_read &&
-            (!csv_float_parse(bytes, bytes + nbytes, &other) || memcmp(&ours, &other, 8) != 0))
+            (!float_parse(bytes, bytes + nbytes, &other) || memcmp(&ours, &other, 8) != 0))
             fail_msg("'%.*s', avx: %a, not %a", (int)nbytes, text, ours, other);
     }
     free(bytes);
@@ -90,7 +90,7 @@ static void expect_same(const char *text)
     memset(padded, '7', sizeof padded); /* what lies behind the cell must not matter */
     memcpy(padded, text, length);
     padded[length] = ',';
-    if (!csv_float_parse(padded, padded + length, &ours) || memcmp(&ours, &theirs, 8) != 0)
+    if (!float_parse(padded, padded + length, &ours) || memcmp(&ours, &theirs, 8) != 0)
         fail_msg("%s: %a, not %a", text, ours, theirs);
     if (csv_float_fast(padded, padded + length, '.', &fast) && memcmp(&fast, &theirs, 8) != 0)
         fail_msg("%s, fast: %a, not %a", text, fast, theirs);
@@ -243,7 +243,7 @@ static void test_refused(void **state)
         double out;
         size_t length = strlen(cases[i]);
         memcpy(padded, cases[i], length);
-        if (csv_float_parse(padded, padded + length, &out) ||
+        if (float_parse(padded, padded + length, &out) ||
             (length && csv_float_fast(padded, padded + length, '.', &out)))
             fail_msg("'%s' was read as %g", cases[i], out);
     }
@@ -329,7 +329,7 @@ static void test_avx_limits(void **state)
         expect_same(cases[i]);
     for (int i = 0; i < 100000; i++) {
         char text[32];
-        uint64_t mantissa = CSV_EXACT_MANTISSA - 1000 + fixture_random(&seed) % 2000;
+        uint64_t mantissa = FLOAT_EXACT_MANTISSA - 1000 + fixture_random(&seed) % 2000;
         int n = snprintf(text, sizeof text, "0%llu", (unsigned long long)mantissa);
         size_t nwhole = fixture_random(&seed) % 15 + 1;
         memmove(text + nwhole + 1, text + nwhole, (size_t)n + 1 - nwhole);

@@ -2,10 +2,10 @@
  * negative exponents are reciprocals. Computed with integers of any length and cut off, except that
  * the reciprocals for -27 <= q < 0 are rounded up: only there can a mantissa of 64 bits have an
  * exact quotient, which cutting would miss. */
-#include "io/csv/float.h"
+#include "base/float_parse.h"
 
 /* clang-format off */
-const uint64_t csv_float_powers[CSV_FLOAT_POWERS][2] = {
+const uint64_t float_powers[FLOAT_POWERS][2] = {
     {0xeef453d6923bd65a, 0x113faa2906a13b3f},
     {0x9558b4661b6565f8, 0x4ac7ca59a424c507},
     {0xbaaee17fa23ebf76, 0x5d79bcf00d2df649},
