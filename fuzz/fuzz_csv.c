@@ -8,7 +8,6 @@
 
 #include "base/text.h"
 #include "io/csv/plan.h"
-#include "io/csv/float_repr.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 

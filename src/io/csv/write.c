@@ -16,7 +16,6 @@
 #include "column/types/label.h"
 #include "io/csv.h"
 #include "io/csv/float.h"
-#include "io/csv/float_repr.h"
 
 #define CELL_MAX 64   /* bytes of anything but a string */
 #define ROOM_MIN 4096 /* that the text grows by at a time */
@@ -184,9 +183,9 @@ static size_t format_number(const struct field *field, int64_t row, char out[CEL
         return format_wide_time(field, view_int(view, row), out);
     switch (type_base(view->type)) {
     case DK_FLOAT32:
-        return float_repr_single(((const float *)view->data)[row], out);
+        return number_format_float32(((const float *)view->data)[row], out);
     case DK_FLOAT64:
-        return float_repr(((const double *)view->data)[row], out);
+        return number_format_float64(((const double *)view->data)[row], out);
     case DK_TIMESTAMP:
         return format_time(field, ((const int64_t *)view->data)[row], out);
     default:

@@ -6,6 +6,7 @@
 
 #include "base/plain.h"
 #include "base/utf8.h"
+#include "column/kernels/cast/number_text.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
@@ -13,7 +14,6 @@
 #include "column/nested/annotation.h"
 #include "column/nested/convert.h"
 #include "column/types/label.h"
-#include "io/csv/float_repr.h"
 #include "io/target.h"
 
 struct field {
@@ -140,22 +140,17 @@ static void put_float(const struct printer *printer, double value, bool is_singl
         return;
     }
     size_t length = digits      ? round_float(value, digits, text)
-                    : is_single ? float_repr_single((float)value, text)
-                                : float_repr(value, text);
+                    : is_single ? number_format_float32((float)value, text)
+                                : number_format_float64(value, text);
     text_append(printer->out, text, length);
 }
 
 static void put_integer(struct text *out, int64_t value, bool is_unsigned)
 {
-    char text[24], *at = text + sizeof(text);
+    char text[NUMBER_TEXT_MAX];
     bool is_negative = !is_unsigned && value < 0;
-    uint64_t rest = is_negative ? 0 - (uint64_t)value : (uint64_t)value;
-    do
-        *--at = (char)('0' + rest % 10);
-    while (rest /= 10);
-    if (is_negative)
-        *--at = '-';
-    text_append(out, at, (size_t)(text + sizeof(text) - at));
+    uint64_t magnitude = is_negative ? 0 - (uint64_t)value : (uint64_t)value;
+    text_append(out, text, number_format_uint64(magnitude, is_negative, text));
 }
 
 /* ---- times ---- */

@@ -16,9 +16,9 @@
 #include <cmocka.h>
 
 #include "base/text.h"
+#include "column/kernels/cast/number_text.h"
 #include "column/kernels/temporal/datetime.h"
 #include "io/csv/plan.h"
-#include "io/csv/float_repr.h"
 
 #define FIXTURE_COLUMNS 64
 
@@ -89,10 +89,10 @@ static inline void render_cell(struct text *out, const struct view *view, int64_
         text_printf(out, "%llu", (unsigned long long)((const uint64_t *)view->data)[row]);
         break;
     case DK_FLOAT32:
-        text_append(out, number, float_repr_single(((const float *)view->data)[row], number));
+        text_append(out, number, number_format_float32(((const float *)view->data)[row], number));
         break;
     case DK_FLOAT64:
-        text_append(out, number, float_repr(((const double *)view->data)[row], number));
+        text_append(out, number, number_format_float64(((const double *)view->data)[row], number));
         break;
     case DK_TIMESTAMP:
         text_append(out, number,

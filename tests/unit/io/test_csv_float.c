@@ -391,8 +391,8 @@ static void test_repr(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        char text[FLOAT_REPR_MAX + 1];
-        text[float_repr(cases[i].value, text)] = 0;
+        char text[NUMBER_TEXT_MAX + 1];
+        text[number_format_float64(cases[i].value, text)] = 0;
         assert_string_equal(text, cases[i].text);
     }
 }
@@ -409,13 +409,13 @@ static void test_repr_single(void **state)
                  {1e-45f, "1e-45"},       {3.4028235e38f, "3.4028235e+38"}};
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        char text[FLOAT_REPR_MAX + 1];
-        text[float_repr_single(cases[i].value, text)] = 0;
+        char text[NUMBER_TEXT_MAX + 1];
+        text[number_format_float32(cases[i].value, text)] = 0;
         assert_string_equal(text, cases[i].text);
     }
 }
 
-/* Significant digits of a text that float_repr() wrote. */
+/* Significant digits of a text that number_format_float64() wrote. */
 static int count_digits(const char *text)
 {
     int count = 0;
@@ -441,14 +441,14 @@ static void test_repr_random(void **state)
     for (int i = 0; i < 50000; i++) {
         uint64_t random = fixture_random(&seed);
         double value;
-        char text[FLOAT_REPR_MAX + 1];
+        char text[NUMBER_TEXT_MAX + 1];
         char shorter[64];
         memcpy(&value, &random, 8);
         if (i & 1)
             value = (double)(random % 1000000000) / 1000;
         if (!isfinite(value) || value == 0)
             continue;
-        text[float_repr(value, text)] = 0;
+        text[number_format_float64(value, text)] = 0;
         assert_true(strtod(text, NULL) == value);
         int ndigits = count_digits(text);
         assert_in_range(ndigits, 1, 17);

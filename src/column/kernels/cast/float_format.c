@@ -1,11 +1,8 @@
-/* Shortest decimal form of a binary number. */
-#include "io/csv/float_repr.h"
-
-#include <math.h>
-#include <string.h>
-
+/* The shortest string that reads back to the same float; of several, the one nearest to it.
+ * Method: Giulietti, "The Schubfach way to render doubles" (2020). */
 #include "column/kernels/cast/number_text.h"
-#include "io/csv/float.h"
+
+#include "base/float_parse.h"
 
 /* significand * 2^power; `is_power` when the number below is only half as far away as the one
  * above. */
@@ -168,7 +165,7 @@ static size_t write_zero(bool minus, char *out)
     return minus ? 4 : 3;
 }
 
-size_t float_repr(double value, char out[FLOAT_REPR_MAX])
+size_t number_format_float64(double value, char out[NUMBER_TEXT_MAX])
 {
     uint64_t bits;
     memcpy(&bits, &value, 8);
@@ -185,7 +182,7 @@ size_t float_repr(double value, char out[FLOAT_REPR_MAX])
     return write_number(number, minus, size >= 1e-4 && size < 1e16, out);
 }
 
-size_t float_repr_single(float value, char out[FLOAT_REPR_MAX])
+size_t number_format_float32(float value, char out[NUMBER_TEXT_MAX])
 {
     uint32_t bits;
     memcpy(&bits, &value, 4);
