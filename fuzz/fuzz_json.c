@@ -8,7 +8,7 @@
 
 #include "column/vec.h"
 #include "io/json.h"
-#include "io/json/valid.h"
+#include "io/json/line.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 

@@ -2,7 +2,9 @@
 #include "diagnostics/recorder.h"
 
 #include <inttypes.h>
+#include <string.h>
 
+#include "base/json_string.h"
 #include "base/text.h"
 
 static void put_csv_cell(struct text *text, const char *cell)
@@ -12,22 +14,6 @@ static void put_csv_cell(struct text *text, const char *cell)
         if (*cell == '"')
             text_putc(text, '"');
         text_putc(text, *cell);
-    }
-    text_putc(text, '"');
-}
-
-static void put_json_string(struct text *text, const char *string)
-{
-    text_putc(text, '"');
-    for (; *string; string++) {
-        unsigned char c = (unsigned char)*string;
-        if (c < 0x20) {
-            text_printf(text, "\\u%04x", c);
-            continue;
-        }
-        if (c == '"' || c == '\\')
-            text_putc(text, '\\');
-        text_putc(text, *string);
     }
     text_putc(text, '"');
 }
@@ -45,9 +31,9 @@ static void put_csv_record(struct text *text, const dk_task_record *record)
 static void put_json_record(struct text *text, const dk_task_record *record)
 {
     text_puts(text, "{\"key\": ");
-    put_json_string(text, record->key);
+    json_put_string(text, record->key, strlen(record->key), JSON_MINIMAL);
     text_puts(text, ", \"function\": ");
-    put_json_string(text, record->function);
+    json_put_string(text, record->function, strlen(record->function), JSON_MINIMAL);
     text_printf(text,
                 ", \"worker\": %d, \"start_ns\": %" PRId64 ", \"end_ns\": %" PRId64
                 ", \"result_nbytes\": %" PRId64 ", \"status\": \"%s\"}",

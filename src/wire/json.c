@@ -3,32 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
-/* How many bytes, from the first on, stand for themselves: nearly always all. */
-static size_t count_plain(const char *bytes, size_t nbytes)
-{
-    size_t n = 0;
-    while (n < nbytes && (signed char)bytes[n] >= ' ' && bytes[n] != '"' && bytes[n] != '\\')
-        n++;
-    return n;
-}
-
-static void write_quoted(struct text *out, const char *bytes, size_t nbytes)
-{
-    size_t nplain = count_plain(bytes, nbytes);
-    text_putc(out, '"');
-    text_append(out, bytes, nplain);
-    for (size_t i = nplain, length; i < nbytes; i += length) {
-        length = text_utf8_nbytes(bytes + i, nbytes - i);
-        if (bytes[i] == '"' || bytes[i] == '\\')
-            text_printf(out, "\\%c", bytes[i]);
-        else if ((unsigned char)bytes[i] < ' ')
-            text_printf(out, "\\u%04x", (unsigned)bytes[i]);
-        else
-            text_append(out, length ? bytes + i : "?", length ? length : 1);
-        length += !length;
-    }
-    text_putc(out, '"');
-}
+#include "base/json_string.h"
 
 static void write_float(struct text *out, double number)
 {
@@ -52,13 +27,13 @@ static void write_array(struct text *out, const struct wire_value *array)
 static void write_key(struct text *out, const struct wire_value *key)
 {
     if (key->kind == WIRE_TEXT) {
-        write_quoted(out, key->as.bytes, key->count);
+        json_put_string(out, key->as.bytes, key->count, JSON_VALID_UTF8);
         return;
     }
     struct text text;
     text_init(&text, out->memory);
     wire_write_json(&text, key);
-    write_quoted(out, text.data, text.length);
+    json_put_string(out, text.data, text.length, JSON_VALID_UTF8);
     out->failed |= text.failed;
     text_deinit(&text);
 }
@@ -92,7 +67,7 @@ void wire_write_json(struct text *out, const struct wire_value *value)
         write_float(out, value->as.real);
         break;
     case WIRE_TEXT:
-        write_quoted(out, value->as.bytes, value->count);
+        json_put_string(out, value->as.bytes, value->count, JSON_VALID_UTF8);
         break;
     case WIRE_ARRAY:
     case WIRE_SET:

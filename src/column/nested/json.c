@@ -1,27 +1,12 @@
 /* Nested values as JSON, which is also how they are printed and written to CSV. */
 #include <math.h>
 
+#include "base/json_string.h"
 #include "column/kernels/cast/half.h"
 #include "column/kernels/cast/number_text.h"
 #include "column/logical/values.h"
 #include "column/logical/wide_time.h"
 #include "column/nested/convert.h"
-
-/* Each byte of a binary value is the character of that number. */
-static void put_string(struct text *out, struct word value, bool is_binary)
-{
-    text_putc(out, '"');
-    for (size_t i = 0; i < value.nbytes; i++) {
-        uint8_t byte = (uint8_t)value.bytes[i];
-        if (byte < ' ' || (is_binary && byte > '~'))
-            text_printf(out, "\\u%04x", byte);
-        else if (byte == '"' || byte == '\\')
-            text_printf(out, "\\%c", byte);
-        else
-            text_putc(out, (char)byte);
-    }
-    text_putc(out, '"');
-}
 
 static void put_uuid(struct text *out, struct word value)
 {
@@ -112,7 +97,8 @@ void nested_put_json_leaf(struct text *out, const struct nested_type *type, stru
     else if (type->kind <= NESTED_DOUBLE)
         put_float(out, type->kind, value.bytes);
     else if (type->kind <= NESTED_FIXED_BINARY)
-        put_string(out, value, !nested_is_string(type));
+        json_put_string(out, value.bytes, value.nbytes,
+                        nested_is_string(type) ? JSON_MINIMAL : JSON_BINARY);
     else if (type->kind == NESTED_UUID)
         put_uuid(out, value);
     else if (nested_is_decimal(type))
@@ -126,7 +112,7 @@ static void put_name(struct text *out, const char *name, const struct nested_jso
     if (style)
         style->put_name(style->self, name);
     else
-        put_string(out, (struct word){name, strlen(name)}, false);
+        json_put_string(out, name, strlen(name), JSON_MINIMAL);
     text_putc(out, ':');
 }
 

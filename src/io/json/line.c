@@ -1,12 +1,13 @@
 #include "io/json/line.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "io/csv/float.h"
 
 static bool is_blank(char c)
 {
-    return c == ' ' || c == '\t' || c == '\r';
+    return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
 static void pass_blanks(struct json_line *line)
@@ -85,8 +86,9 @@ static bool take_nested(struct json_line *line, struct json_value *out)
 
 static bool ends_word(char c)
 {
-    static const bool ends[256] = {[' '] = true, ['\t'] = true, ['\r'] = true, [','] = true,
-                                   [']'] = true, ['}'] = true,  [':'] = true,  ['"'] = true};
+    static const bool ends[256] = {
+        [' '] = true, ['\t'] = true, ['\r'] = true, ['\n'] = true, [','] = true,
+        [']'] = true, ['}'] = true,  [':'] = true,  ['"'] = true};
     return ends[(unsigned char)c];
 }
 
@@ -240,4 +242,64 @@ bool json_unescape(const struct json_value *value, struct text *out)
             return false;
     }
     return true;
+}
+
+/* ---- validation ---- */
+
+#define DEPTH_MAX 1000
+
+/* Unlike other decimals, those of JSON have no leading zero, and digits on both sides of a point.
+ */
+static bool is_valid_number(const char *at, const char *end)
+{
+    double number;
+    at += *at == '-';
+    if (at == end || !isdigit((unsigned char)*at))
+        return end - at == 8 && memcmp(at, "Infinity", 8) == 0;
+    const char *point = memchr(at, '.', (size_t)(end - at));
+    if (point && (point + 1 == end || !isdigit((unsigned char)point[1])))
+        return false;
+    bool has_leading_zero = *at == '0' && at + 1 < end && isdigit((unsigned char)at[1]);
+    return !has_leading_zero && float_parse_decimal(at, end, &number);
+}
+
+static bool take_valid_scalar(struct json_line *line, struct json_value *out)
+{
+    struct text discarded = {.failed = true};
+    if (!take_value(line, out))
+        return false;
+    for (uint32_t i = 0; i < out->nbytes; i++)
+        if ((unsigned char)out->text[i] < ' ')
+            return false;
+    if (out->kind == JSON_NUMBER)
+        return is_valid_number(out->text, out->text + out->nbytes);
+    return !out->has_escapes || json_unescape(out, &discarded);
+}
+
+static bool take_valid(struct json_line *line, int depth)
+{
+    struct json_value scalar;
+    bool is_object = take(line, '{');
+    char closing = is_object ? '}' : ']';
+    if (!is_object && !take(line, '['))
+        return take_valid_scalar(line, &scalar);
+    if (take(line, closing))
+        return true;
+    do {
+        if (is_object &&
+            !(take_valid_scalar(line, &scalar) && scalar.kind == JSON_TEXT && take(line, ':')))
+            return false;
+        if (depth == DEPTH_MAX || !take_valid(line, depth + 1))
+            return false;
+    } while (take(line, ','));
+    return take(line, closing);
+}
+
+bool json_is_valid(const char *bytes, size_t nbytes)
+{
+    struct json_line line = {.at = bytes, .end = nbytes ? bytes + nbytes : bytes};
+    if (!nbytes || !take_valid(&line, 0))
+        return false;
+    pass_blanks(&line);
+    return line.at == line.end;
 }

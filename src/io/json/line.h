@@ -38,4 +38,9 @@ bool json_list_next(struct json_line *list, struct json_value *value);
  */
 bool json_unescape(const struct json_value *value, struct text *out);
 
+/* Whether the bytes are one value by RFC 8259. NaN and the infinities count as numbers, as in
+ * Python. Values inside more than 1,000 brackets are refused. The encoding of strings is not
+ * checked. */
+bool json_is_valid(const char *bytes, size_t nbytes);
+
 #endif

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json_string.h"
 #include "base/plain.h"
 #include "base/utf8.h"
 #include "column/kernels/cast/number_text.h"
@@ -36,65 +37,9 @@ struct printer {
 
 /* ---- texts ---- */
 
-static void put_escape(struct text *out, unsigned code)
-{
-    char text[8];
-    text_append(out, text, (size_t)snprintf(text, sizeof(text), "\\u%04x", code));
-}
-
-/* A character of several bytes. */
-static void put_wide(struct text *out, const char *at, size_t length)
-{
-    static const unsigned char masks[] = {0, 0x7f, 0x1f, 0x0f, 0x07};
-    unsigned code = (unsigned char)at[0] & masks[length];
-    for (size_t i = 1; i < length; i++)
-        code = code << 6 | ((unsigned char)at[i] & 0x3f);
-    if (code > 0xffff) {
-        put_escape(out, 0xd800 + ((code - 0x10000) >> 10));
-        code = 0xdc00 + ((code - 0x10000) & 0x3ff);
-    }
-    put_escape(out, code);
-}
-
-static bool is_plain(unsigned char c, bool is_ascii)
-{
-    return c >= 0x20 && c != '"' && c != '\\' && !(is_ascii && (c > 0x7e || c == '/'));
-}
-
-static void put_special(struct text *out, unsigned char c)
-{
-    static const char letters[] = "btnvfr"; /* of 8 to 13 */
-    if (c == '"' || c == '\\' || c == '/') {
-        text_putc(out, '\\');
-        text_putc(out, (char)c);
-    } else if (c >= 8 && c <= 13 && c != 11) {
-        text_putc(out, '\\');
-        text_putc(out, letters[c - 8]);
-    } else {
-        put_escape(out, c);
-    }
-}
-
 static void put_text(struct text *out, const char *bytes, size_t nbytes, bool is_ascii)
 {
-    text_putc(out, '"');
-    for (size_t i = 0; i < nbytes;) {
-        size_t end = i;
-        while (end < nbytes && is_plain((unsigned char)bytes[end], is_ascii))
-            end++;
-        if (end > i)
-            text_append(out, bytes + i, end - i);
-        i = end;
-        if (i == nbytes)
-            break;
-        size_t length = text_utf8_nbytes(bytes + i, nbytes - i);
-        if (length > 1)
-            put_wide(out, bytes + i, length);
-        else
-            put_special(out, (unsigned char)bytes[i]);
-        i += length ? length : 1;
-    }
-    text_putc(out, '"');
+    json_put_string(out, bytes, nbytes, is_ascii ? JSON_LIKE_PANDAS_ASCII : JSON_LIKE_PANDAS);
 }
 
 static void put_word(const struct printer *printer, const struct view *words, int64_t row)

@@ -87,7 +87,7 @@ dk_status delta_read_checkpoint(struct memory *memory, const struct data_file *f
 dk_status delta_verify_commit(struct lake_table *table, struct arena *arena, const char *text,
                               size_t nbytes) DK_NODISCARD;
 /* The doubt about an Iceberg table with this metadata, whose folder has `nfiles` Parquet files of
- * `nbytes_files` in all. It changes `text`. */
-const char *iceberg_doubt(char *text, size_t nbytes, int64_t nfiles, int64_t nbytes_files);
+ * `nbytes_files` in all. */
+const char *iceberg_doubt(const char *text, size_t nbytes, int64_t nfiles, int64_t nbytes_files);
 
 #endif

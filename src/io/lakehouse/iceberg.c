@@ -122,12 +122,8 @@ static bool has_only_gained_fields(struct json_value metadata)
 
 /* ---- the table ---- */
 
-const char *iceberg_doubt(char *text, size_t nbytes, int64_t nfiles, int64_t nbytes_files)
+const char *iceberg_doubt(const char *text, size_t nbytes, int64_t nfiles, int64_t nbytes_files)
 {
-    for (size_t i = 0; i < nbytes; i++) {
-        if (text[i] == '\n')
-            text[i] = ' ';
-    }
     struct json_value metadata = lake_object(text, nbytes);
     int64_t version = lake_integer(lake_member(metadata, "format-version"));
     if (version < 1 || version > 3)

@@ -6,7 +6,7 @@
 
 #include "io/fs/fs.h"
 #include "io/glob.h"
-#include "io/json/valid.h"
+#include "io/json/line.h"
 #include "io/lakehouse/format.h"
 #include "io/remote/listing.h"
 #include "io/remote/transfers.h"

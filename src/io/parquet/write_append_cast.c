@@ -6,7 +6,7 @@
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/values.h"
 #include "column/nested/convert.h"
-#include "io/json/valid.h"
+#include "io/json/line.h"
 #include "io/parquet/write_append.h"
 
 #define SHOWN_MAX 40 /* bytes of a string in a message */

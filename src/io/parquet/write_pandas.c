@@ -1,21 +1,8 @@
 #include "io/parquet/write_pandas.h"
 
+#include "base/json_string.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/types.h"
-
-static void put_text(struct text *out, const char *text)
-{
-    text_putc(out, '"');
-    for (; *text; text++) {
-        if ((unsigned char)*text < 0x20)
-            text_printf(out, "\\u%04x", (unsigned)*text);
-        else if (*text == '"' || *text == '\\')
-            text_printf(out, "\\%c", *text);
-        else
-            text_putc(out, *text);
-    }
-    text_putc(out, '"');
-}
 
 /* An index without a name has one in the file alone. */
 static bool is_unnamed(const char *name)
@@ -53,9 +40,9 @@ static void put_column(struct text *out, const struct parquet_out_column *column
     if (is_index && is_unnamed(name))
         text_puts(out, "null");
     else
-        put_text(out, name);
+        json_put_string(out, name, strlen(name), JSON_MINIMAL);
     text_puts(out, ", \"field_name\": ");
-    put_text(out, column->name);
+    json_put_string(out, column->name, strlen(column->name), JSON_MINIMAL);
     if (column->nested || type_is_carried(type)) {
         put_object_type(out, column->nested ? OBJECT_TYPE : type, column->is_nullable);
         return;
@@ -85,7 +72,7 @@ void parquet_describe(struct text *out, int64_t nrows, int32_t nlevels,
                     (long long)nrows);
     for (int32_t i = ncolumns - nlevels; i < ncolumns; i++) {
         text_puts(out, i > ncolumns - nlevels ? ", " : "");
-        put_text(out, columns[i].name);
+        json_put_string(out, columns[i].name, strlen(columns[i].name), JSON_MINIMAL);
     }
     text_printf(out, "], \"column_indexes\": %s, \"columns\": [",
                 column_indexes ? column_indexes
