@@ -31,7 +31,7 @@ struct date_told {
 /* Whether the format has this directive, such as 'z'. */
 bool date_format_has(const char *format, char directive);
 
-/* date_read() for a format that date_format_check() has passed. */
+/* date_read() for a format that date_format_check() has passed.   (date_strptime.c) */
 enum date_result date_format_read(const char *format, const char *text, size_t nbytes,
                                   int64_t *out_ns);
 /* The same, and what else the text has told. */

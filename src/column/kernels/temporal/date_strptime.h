@@ -21,15 +21,12 @@ struct strptime_format {
     struct word source; /* borrowed */
     struct strptime_options options;
     bool is_any_iso; /* the format is "ISO8601" */
-    bool has_halves; /* it has %I */
-    struct strptime_item {
-        char directive; /* 0: `byte` stands for itself; ' ': any whitespace */
-        char byte;
-    } items[STRPTIME_ITEMS_MAX];
-    int32_t count;
+    /* The source with one blank for each run of whitespace. An item is a directive or a byte. */
+    char items[2 * STRPTIME_ITEMS_MAX];
+    size_t nbytes;
     /* The first items as most strings have them: with all digits, and single blanks. */
     struct strptime_head {
-        int32_t nitems;
+        size_t items_nbytes;
         size_t nbytes;                   /* 0: there is no head */
         char pattern[STRPTIME_HEAD_MAX]; /* '0' for a digit */
         char slack[STRPTIME_HEAD_MAX];   /* 0x7f minus how far a byte may differ from it */
