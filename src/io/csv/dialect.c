@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "io/csv/cells.h"
+#include "io/csv/float.h"
 #include "io/csv/input.h"
 #include "io/csv/pattern.h"
 
@@ -21,9 +22,10 @@ struct csv_dialect {
     struct memory *memory;
     const dk_csv_options *options;
     enum separation separation;
-    char separator; /* 0: `pattern` */
-    char quote;     /* 0: none */
-    struct csv_pattern pattern;
+    char separator;      /* 0: options->sep_pattern */
+    char quote;          /* 0: none */
+    struct regex *regex; /* of BY_PATTERN */
+    struct regex_matcher *matcher;
     bool is_special[256]; /* bytes that are not simply copied */
     /* the text as it is read */
     char *raw;
@@ -47,6 +49,11 @@ struct csv_dialect {
 
 /* ---- options ---- */
 
+static bool is_space(int c)
+{
+    return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
 /* One character that takes several bytes is a separator like any other, quotes included. */
 static bool is_character(const char *pattern)
 {
@@ -65,7 +72,6 @@ dk_status csv_dialect_check(const dk_csv_options *options, dk_error *err)
 {
     const char given[] = {options->quotechar, options->escapechar, options->comment, options->sep};
     const char *names = "sep, quotechar, escapechar and comment";
-    struct csv_pattern pattern;
     for (size_t i = 0; i < sizeof given; i++) {
         if (given[i] == '\n' || given[i] == '\r')
             return error_set(err, DK_EINVAL, "%s cannot be line ends", names);
@@ -78,7 +84,7 @@ dk_status csv_dialect_check(const dk_csv_options *options, dk_error *err)
             return error_set(err, DK_EINVAL, "the numbers of lines to skip must ascend from 0");
     if (!options->sep_pattern)
         return DK_OK;
-    return csv_pattern_parse(options->sep_pattern, &pattern, err);
+    return csv_pattern_check(options->sep_pattern, err);
 }
 
 static void set_separator(struct csv_dialect *dialect)
@@ -101,9 +107,10 @@ static void mark_special(struct csv_dialect *dialect)
     for (size_t i = 0; i < sizeof marks; i++)
         if (marks[i])
             dialect->is_special[(unsigned char)marks[i]] = true;
-    if (options->sep_pattern)
-        for (int i = 0; i < 256; i++)
-            dialect->is_special[i] |= dialect->pattern.starts[i];
+    if (options->sep_pattern && dialect->separation == BY_CHARACTER)
+        dialect->is_special[(unsigned char)*options->sep_pattern] = true;
+    for (int i = 0; i <= ' ' && dialect->separation == BY_BLANKS; i++)
+        dialect->is_special[i] |= is_space(i);
     dialect->is_special[','] = dialect->is_special['"'] = true;
 }
 
@@ -122,8 +129,10 @@ dk_status csv_dialect_new(struct memory *memory, const dk_csv_options *options,
     dialect->raw = memory_alloc(memory, RAW_NBYTES);
     dialect->capacity = dialect->raw ? RAW_NBYTES : 0;
     dk_status status = dialect->raw ? DK_OK : error_nomem(err);
-    if (status == DK_OK && options->sep_pattern)
-        status = csv_pattern_parse(options->sep_pattern, &dialect->pattern, err);
+    if (status == DK_OK && dialect->separation == BY_PATTERN)
+        status = csv_pattern_compile(memory, options->sep_pattern, &dialect->regex, err);
+    if (dialect->regex && !(dialect->matcher = regex_matcher_new(dialect->regex, true)))
+        status = error_nomem(err);
     if (status != DK_OK) {
         csv_dialect_free(dialect);
         return status;
@@ -137,6 +146,9 @@ void csv_dialect_free(struct csv_dialect *dialect)
 {
     if (!dialect)
         return;
+    if (dialect->matcher)
+        regex_matcher_free(dialect->matcher);
+    regex_free(dialect->regex);
     text_deinit(&dialect->out);
     memory_free(dialect->memory, dialect->raw, dialect->capacity);
     memory_free(dialect->memory, dialect, sizeof *dialect);
@@ -205,14 +217,24 @@ static void end_row(struct csv_dialect *dialect)
 
 /* ---- reading a line ---- */
 
-/* The length of the separator at `at`, 0 if there is none. */
-static size_t separator_at(const struct csv_dialect *dialect, const char *at, const char *end)
+/* The length of the separator at `at`, 0 if there is none. Not for BY_PATTERN. */
+static inline size_t separator_at(const struct csv_dialect *dialect, const char *at,
+                                  const char *end)
 {
     if (at == end)
         return 0;
     if (dialect->separator)
         return *at == dialect->separator;
-    return csv_pattern_match(&dialect->pattern, at, end);
+    const char *character = dialect->options->sep_pattern;
+    size_t nbytes = 0;
+    if (dialect->separation == BY_BLANKS) {
+        while (at + nbytes < end && is_space(at[nbytes]))
+            nbytes++;
+        return nbytes;
+    }
+    while (at + nbytes < end && character[nbytes] && at[nbytes] == character[nbytes])
+        nbytes++;
+    return character[nbytes] ? 0 : nbytes;
 }
 
 /* Up to the next byte that may mean something. */
@@ -269,8 +291,7 @@ static const char *copy_field(struct csv_dialect *dialect, const char *at, const
     while ((at = copy_simple(dialect, at, end)) < end) {
         if (options->comment && *at == options->comment)
             return at;
-        if (dialect->separation != BY_PATTERN && options->escapechar &&
-            *at == options->escapechar) {
+        if (options->escapechar && *at == options->escapechar) {
             *goes_on = at + 1 == end;
             at = copy_escaped(dialect, at, end);
         } else if (separator_at(dialect, at, end)) {
@@ -287,7 +308,7 @@ static const char *open_field(struct csv_dialect *dialect, const char *at, const
     const dk_csv_options *options = dialect->options;
     begin_field(dialect);
     dialect->place = IN_FIELD;
-    if (options->skipinitialspace && dialect->separation != BY_PATTERN)
+    if (options->skipinitialspace)
         while (at < end && *at == ' ')
             at++;
     if (at == end || !dialect->quote || *at != dialect->quote)
@@ -302,11 +323,27 @@ static bool is_over(const struct csv_dialect *dialect, const char *at, const cha
     return at == end || (dialect->options->comment && *at == dialect->options->comment);
 }
 
-/* Whether an empty field stands between a separator and the end of the line or a comment. Blanks
- * separate nothing there, and neither do patterns before a comment. */
-static bool has_last_field(const struct csv_dialect *dialect, const char *at, const char *end)
+/* The fields of a line that a pattern separates. They know neither quotes nor escapes, and no empty
+ * one stands before a comment. */
+static dk_status split_by_pattern(struct csv_dialect *dialect, const char *at, const char *end,
+                                  dk_error *err)
 {
-    return dialect->separation == BY_CHARACTER || (dialect->separation == BY_PATTERN && at == end);
+    bool has_more = true;
+    DK_TRY(regex_begin(dialect->matcher, (struct word){at, (size_t)(end - at)}, true, err));
+    while (has_more) {
+        DK_TRY(regex_next(dialect->matcher, &has_more, err));
+        struct word separator = has_more ? regex_group(dialect->matcher, 0) : (struct word){end, 0};
+        begin_field(dialect);
+        while (!is_over(dialect, at = copy_simple(dialect, at, separator.bytes), separator.bytes))
+            put_char(dialect, *at++);
+        end_field(dialect);
+        if (is_over(dialect, at, end))
+            break;
+        at += separator.nbytes;
+        has_more = at == end || !is_over(dialect, at, end);
+    }
+    end_row(dialect);
+    return DK_OK;
 }
 
 /* The fields of a line from `at` on, where a row begins or one of its fields goes on. */
@@ -327,8 +364,8 @@ static void write_fields(struct csv_dialect *dialect, const char *at, const char
         if (is_over(dialect, at, end))
             break;
         at += separator_at(dialect, at, end);
-        if (is_over(dialect, at, end) && !has_last_field(dialect, at, end))
-            break;
+        if (is_over(dialect, at, end) && dialect->separation == BY_BLANKS)
+            break; /* no empty field follows them */
         at = open_field(dialect, at, end);
     }
     end_row(dialect);
@@ -402,7 +439,8 @@ static bool is_listed(struct csv_dialect *dialect)
     return true;
 }
 
-static void write_line(struct csv_dialect *dialect, const char *at, const char *end)
+static dk_status write_line(struct csv_dialect *dialect, const char *at, const char *end,
+                            dk_error *err)
 {
     const dk_csv_options *options = dialect->options;
     if (dialect->place == BETWEEN_ROWS) {
@@ -411,7 +449,7 @@ static void write_line(struct csv_dialect *dialect, const char *at, const char *
     }
     if (dialect->is_skipped) {
         skip_line(dialect, at, end);
-        return;
+        return DK_OK;
     }
     if (dialect->place == BETWEEN_ROWS) {
         bool is_row = options->skip_blank_lines_off || !is_blank_line(dialect, at, end);
@@ -423,9 +461,12 @@ static void write_line(struct csv_dialect *dialect, const char *at, const char *
         if (dialect->separation == BY_BLANKS)
             at += separator_at(dialect, at, end);
         if (!is_row || (at < end && is_over(dialect, at, end)))
-            return;
+            return DK_OK;
     }
+    if (dialect->separation == BY_PATTERN)
+        return split_by_pattern(dialect, at, end, err);
     write_fields(dialect, at, end);
+    return DK_OK;
 }
 
 /* ---- lines of the input ---- */
@@ -471,6 +512,9 @@ static dk_status find_line(struct csv_dialect *dialect, struct csv_input *input,
     for (;;) {
         const char *line = dialect->raw + dialect->at;
         size_t left = dialect->filled - dialect->at;
+        while (n + 8 <= left && !(csv_find_byte(csv_load8(line + n), '\n') |
+                                  csv_find_byte(csv_load8(line + n), other_end)))
+            n += 8;
         while (n < left && line[n] != '\n' && line[n] != other_end)
             n++;
         /* A \r may be the first half of a \r\n. */
@@ -504,7 +548,7 @@ static dk_status next_line(struct csv_dialect *dialect, struct csv_input *input,
         }
         return dialect->out.failed ? error_nomem(err) : DK_OK;
     }
-    write_line(dialect, line, line + nbytes);
+    DK_TRY(write_line(dialect, line, line + nbytes, err));
     if (dialect->place == IN_FIELD && nend == 0)
         return error_set(err, DK_EPARSE, "%s: the file ends with an escape character",
                          input->file->path);

@@ -109,15 +109,27 @@ static void test_matches(void **state)
                  {";|,", ",;", 1},
                  {"\\D\\d", "x1", 2},
                  {"\\w+.", "a\xc3\xa9!", 4},
+                 {"\\W+", "[`~\xe4", 3},
+                 {"\\s+", " \xa0", 1},
+                 {"[\\s-,]{,3}x", "- ,x", 4},
                  {"\\t", "\t", 1}};
-    struct csv_pattern pattern;
+    struct memory *memory = memory_new(NULL, 0);
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        const char *text = cases[i].text;
-        assert_int_equal(csv_pattern_parse(cases[i].pattern, &pattern, NULL), DK_OK);
-        if (csv_pattern_match(&pattern, text, text + strlen(text)) != cases[i].expected)
-            fail_msg("%s in %s", cases[i].pattern, text);
+        struct word text = {cases[i].text, strlen(cases[i].text)};
+        struct regex *regex = NULL;
+        bool is_found = false;
+        assert_int_equal(csv_pattern_compile(memory, cases[i].pattern, &regex, NULL), DK_OK);
+        struct regex_matcher *matcher = regex_matcher_new(regex, true);
+        assert_int_equal(regex_begin(matcher, text, true, NULL), DK_OK);
+        assert_int_equal(regex_next(matcher, &is_found, NULL), DK_OK);
+        struct word found = is_found ? regex_group(matcher, 0) : (struct word){text.bytes, 0};
+        if (found.bytes != text.bytes || found.nbytes != cases[i].expected)
+            fail_msg("%s in %s", cases[i].pattern, text.bytes);
+        regex_matcher_free(matcher);
+        regex_free(regex);
     }
+    memory_close(memory);
 }
 
 /* What cannot be read as a pattern, or would match between any two characters, is refused. */
@@ -126,9 +138,8 @@ static void test_refused(void **state)
     static const char *const patterns[] = {"",    "a*", "||",  "(a)",   "^a",      "a$",    "a+?",
                                            "[a",  "[",  "a{",  "a{2",   "a{3,2}",  "a{99}", "\\",
                                            "\\b", "*a", "[\\", "[b-a]", "[a-\\s]", "a|"};
-    struct csv_pattern pattern;
     for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++)
-        if (csv_pattern_parse(patterns[i], &pattern, NULL) != DK_EINVAL)
+        if (csv_pattern_check(patterns[i], NULL) != DK_EINVAL)
             fail_msg("'%s' is no pattern", patterns[i]);
     expect_error(*state, "a\n", &(dk_csv_options){.comment = ','}, DK_EINVAL,
                  "cannot be used for more than one of");

@@ -146,9 +146,6 @@ static dk_status compile_variant(struct regex *regex, const struct regex_pattern
 static dk_status compile_variants(struct regex *regex, const struct regex_pattern *pattern,
                                   struct regex_options options, dk_error *err)
 {
-    regex->context = pcre2_general_context_create(ledger_alloc, ledger_free, regex->memory);
-    if (!regex->context)
-        return error_nomem(err);
     DK_TRY(compile_variant(regex, pattern, REGEX_FOR_UTF8, err));
     DK_TRY(compile_variant(regex, pattern, REGEX_FOR_ASCII, err));
     for (int target = 0; options.uses_jit && target < REGEX_FOR_DFA; target++)
@@ -157,19 +154,46 @@ static dk_status compile_variants(struct regex *regex, const struct regex_patter
     return options.has_dfa ? compile_variant(regex, pattern, REGEX_FOR_DFA, err) : DK_OK;
 }
 
-dk_status regex_compile(struct memory *memory, const struct regex_pattern *pattern,
-                        struct regex_options options, struct regex **out, dk_error *err)
+static struct regex *regex_new(struct memory *memory, struct word source)
 {
     struct regex *regex = memory_alloc(memory, sizeof(*regex));
     if (!regex)
-        return error_nomem(err);
-    *regex = (struct regex){.memory = memory, .source = pattern->source};
-    dk_status status = compile_variants(regex, pattern, options, err);
+        return NULL;
+    *regex = (struct regex){.memory = memory, .source = source};
+    regex->context = pcre2_general_context_create(ledger_alloc, ledger_free, memory);
+    if (regex->context)
+        return regex;
+    regex_free(regex);
+    return NULL;
+}
+
+static dk_status keep_compiled(struct regex *regex, dk_status status, struct regex **out)
+{
     if (status == DK_OK)
         *out = regex;
     else
         regex_free(regex);
     return status;
+}
+
+dk_status regex_compile(struct memory *memory, const struct regex_pattern *pattern,
+                        struct regex_options options, struct regex **out, dk_error *err)
+{
+    struct regex *regex = regex_new(memory, pattern->source);
+    if (!regex)
+        return error_nomem(err);
+    return keep_compiled(regex, compile_variants(regex, pattern, options, err), out);
+}
+
+dk_status regex_compile_bytes(struct memory *memory, struct word source,
+                              const struct text *translated, struct regex **out, dk_error *err)
+{
+    struct regex *regex = translated->failed ? NULL : regex_new(memory, source);
+    if (!regex)
+        return error_nomem(err);
+    DK_TRY(keep_compiled(regex, compile_translated(regex, translated, REGEX_FOR_ASCII, err), out));
+    compile_jit(&regex->variants[REGEX_FOR_ASCII]);
+    return DK_OK;
 }
 
 void regex_free(struct regex *regex)
@@ -196,8 +220,10 @@ struct regex_matcher *regex_matcher_new(const struct regex *regex, bool needs_gr
     if (!matcher)
         return NULL;
     *matcher = (struct regex_matcher){.regex = regex, .needs_groups = needs_groups};
+    enum regex_target target =
+        regex->variants[REGEX_FOR_UTF8].code ? REGEX_FOR_UTF8 : REGEX_FOR_ASCII;
     matcher->data =
-        pcre2_match_data_create_from_pattern(regex->variants[REGEX_FOR_UTF8].code, regex->context);
+        pcre2_match_data_create_from_pattern(regex->variants[target].code, regex->context);
     matcher->limits = pcre2_match_context_create(regex->context);
     if (!matcher->data || !matcher->limits) {
         regex_matcher_free(matcher);

@@ -20,6 +20,11 @@ struct regex_options {
 dk_status regex_compile(struct memory *memory, const struct regex_pattern *pattern,
                         struct regex_options options, struct regex **out,
                         dk_error *err) DK_NODISCARD;
+/* The same for a pattern that is translated to PCRE2's syntax already, and matches bytes of any
+ * encoding. Pass `is_ascii` to regex_begin() for all strings. */
+dk_status regex_compile_bytes(struct memory *memory, struct word source,
+                              const struct text *translated, struct regex **out,
+                              dk_error *err) DK_NODISCARD;
 void regex_free(struct regex *regex);
 
 /* The scratch memory of one thread, and the string that it searches. */
