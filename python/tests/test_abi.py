@@ -2,6 +2,7 @@
 import ctypes
 import re
 
+import generate_abi
 import headers
 import pytest
 from pycparser import c_ast
@@ -70,6 +71,12 @@ def records():
 
 
 RECORDS = records()
+
+
+@pytest.mark.always
+def test_binding_is_up_to_date():
+    """The committed file is what the generator makes of today's headers."""
+    assert generate_abi.TARGET.read_text() == generate_abi.generate(HEADERS), "run build/venv/bin/python tools/generate_abi.py"
 
 
 def test_headers_are_read_whole():

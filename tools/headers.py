@@ -11,7 +11,7 @@ import tempfile
 
 from pycparser import c_ast, c_parser
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[1]
 INCLUDE = ROOT / "include"
 COMPILER = os.environ.get("CC", "cc")
 TEXT = "\n".join(path.read_text() for path in sorted(INCLUDE.glob("cdask/*.h")))
@@ -34,7 +34,7 @@ def preprocessed():
             guard = name.replace(".", "_")
             pathlib.Path(folder, name).write_text(f"#ifndef {guard}\n#define {guard}\n{text}\n#endif\n")
         # Not being GNU C leaves the attributes out.
-        return subprocess.run([COMPILER, "-E", "-P", "-U__GNUC__", "-nostdinc", f"-I{folder}",
+        return subprocess.run([COMPILER, "-E", "-U__GNUC__", "-nostdinc", f"-I{folder}",
                                f"-I{INCLUDE}", INCLUDE / "cdask/cdask.h"],
                               check=True, text=True, stdout=subprocess.PIPE).stdout
 
@@ -44,7 +44,8 @@ class Headers(c_ast.NodeVisitor):
 
     def __init__(self):
         self.functions, self.inlines, self.structs, self.enums, self.typedefs = {}, {}, {}, {}, {}
-        self.visit(c_parser.CParser().parse(preprocessed()))
+        self.tree = c_parser.CParser().parse(preprocessed())
+        self.visit(self.tree)
 
     def visit_Typedef(self, node):
         self.typedefs[node.name] = node.type
@@ -70,9 +71,9 @@ class Headers(c_ast.NodeVisitor):
             self.generic_visit(node)
 
 
-def macros():
+def macros(text=TEXT):
     """Names of the constants that are macros: those with a number behind them."""
-    return re.findall(r"^#define (\w+) +(?:\d+|INT64_MIN)$", TEXT, re.M)
+    return re.findall(r"^#define (\w+) +(?:\d+|INT64_MIN)$", text, re.M)
 
 
 def compiled(expressions):
