@@ -3,7 +3,8 @@
 # They reach half of the files, so they have a library of their own. The linker names what a new fuzzer lacks.
 
 file(GLOB_RECURSE parsers CONFIGURE_DEPENDS
-    src/platform/*.c src/base/*.c src/wire/*.c src/core/*.c src/column/*.c src/io/*.c src/graph/*.c src/payload/*.c)
+    src/platform/*.c src/base/*.c src/compression/*.c src/wire/*.c src/core/*.c src/column/*.c src/io/*.c
+    src/graph/*.c src/payload/*.c)
 file(GLOB programs CONFIGURE_DEPENDS src/frame/exec/program*.c src/frame/expr/lifetime.c
     src/frame/expr/nodes.c src/frame/expr/query_syntax.c src/frame/exec/shared.c
     src/frame/ops/shuffle/shard_codec.c src/frame/ops/shuffle/shard_dictionaries.c)
