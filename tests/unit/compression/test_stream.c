@@ -18,7 +18,7 @@ static const struct {
 
 #define NPAIRS (sizeof(pairs) / sizeof(*pairs))
 
-enum damage { INTACT, LAST_BYTE_LOST, LAST_BYTE_WRONG };
+enum damage { INTACT, PADDED, LAST_BYTE_LOST, LAST_BYTE_WRONG };
 
 /* Two members, decompressed into `nto` bytes. */
 static dk_status round_trip(struct memory *memory, size_t pair, enum damage damage, size_t nto)
@@ -29,6 +29,8 @@ static dk_status round_trip(struct memory *memory, size_t pair, enum damage dama
     vector_init(&bytes, memory, 1);
     DK_TRY_OUT(compress_onto(pairs[pair].format, TEXT, NBYTES, &bytes));
     DK_TRY_OUT(compress_onto(pairs[pair].format, TEXT, NBYTES, &bytes));
+    if (damage == PADDED)
+        DK_TRY_OUT(vector_append(&bytes, "\0\0\0\0junk", 8));
     if (damage == LAST_BYTE_LOST)
         bytes.count--;
     if (damage == LAST_BYTE_WRONG)
@@ -71,11 +73,22 @@ static void test_damage(void **state)
     memory_close(memory);
 }
 
+/* Proves that bytes after the member that fills the output are ignored. */
+static void test_padding(void **state)
+{
+    (void)state;
+    struct memory *memory = memory_new(NULL, 0);
+    for (size_t pair = 0; pair < NPAIRS; pair++)
+        assert_int_equal(round_trip(memory, pair, PADDED, 2 * NBYTES), DK_OK);
+    memory_close(memory);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_round_trips),
         cmocka_unit_test(test_damage),
+        cmocka_unit_test(test_padding),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
