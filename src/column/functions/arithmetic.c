@@ -13,11 +13,11 @@ static double arithmetic_bound(int32_t op, double x, double y)
     return op == OP_FLOORDIV ? x : op == OP_MOD ? y : x + y;
 }
 
-#define ARITHMETIC(called, written, number, null_rule, says)                                       \
+#define ARITHMETIC(called, written, number, null_rule, ...)                                        \
     {                                                                                              \
-        .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
-        .least = 2, .most = 2, .nulls = null_rule, .bound = arithmetic_bound, .rule = binary_rule, \
-        .kernel = binary_kernel                                                                    \
+        .name = called, .symbol = written, .op = number, .help = __VA_ARGS__,                      \
+        .parameters = "other", .least = 2, .most = 2, .nulls = null_rule,                          \
+        .bound = arithmetic_bound, .rule = binary_rule, .kernel = binary_kernel                    \
     }
 
 static double approximate(const struct column_function *function, double x, double y)
@@ -72,19 +72,33 @@ static dk_status checked_rule(struct function_use *use, dk_error *err)
     }
 
 const struct column_function arithmetic_functions[] = {
-    ARITHMETIC("add", "+", OP_ADD, NULLS_OF_OPERANDS, "The sum, or the concatenation of strings."),
-    ARITHMETIC("sub", "-", OP_SUB, NULLS_OF_OPERANDS, "The difference."),
-    ARITHMETIC("mul", "*", OP_MUL, NULLS_OF_OPERANDS, "The product."),
-    ARITHMETIC("div", "/", OP_DIV, NULLS_MAY_ARISE, "The quotient, as a float."),
-    ARITHMETIC("floordiv", "//", OP_FLOORDIV, NULLS_MAY_ARISE, "The quotient, rounded down."),
-    ARITHMETIC("mod", "%", OP_MOD, NULLS_MAY_ARISE,
-               "The remainder of floordiv; it has the sign of the divisor."),
-    ARITHMETIC("pow", "**", OP_POW, NULLS_MAY_ARISE, "The power."),
+    ARITHMETIC("add", "+", OP_ADD, NULLS_OF_OPERANDS, "The sum, or the concatenation of strings.",
+               .id = FUNCTION_ADD, .fails = FAILS_ON_TIMES, .is_strict = true,
+               .widens = WIDENS_NARROW, .checked = "checked_add"),
+    ARITHMETIC("sub", "-", OP_SUB, NULLS_OF_OPERANDS, "The difference.", .id = FUNCTION_SUB,
+               .fails = FAILS_ON_TIMES, .is_strict = true, .widens = WIDENS_UNSIGNED,
+               .checked = "checked_sub"),
+    ARITHMETIC("mul", "*", OP_MUL, NULLS_OF_OPERANDS, "The product.", .id = FUNCTION_MUL,
+               .fails = FAILS_ON_TIMES, .is_strict = true, .widens = WIDENS_NARROW,
+               .checked = "checked_mul"),
+    ARITHMETIC("div", "/", OP_DIV, NULLS_MAY_ARISE, "The quotient, as a float.",
+               .fails = FAILS_ON_TIMES, .is_strict = true),
+    ARITHMETIC("floordiv", "//", OP_FLOORDIV, NULLS_OF_DIVISION, "The quotient, rounded down.",
+               .id = FUNCTION_FLOORDIV, .fails = FAILS_ON_TIMES, .widens = WIDENS_NARROW),
+    ARITHMETIC("mod", "%", OP_MOD, NULLS_OF_DIVISION,
+               "The remainder of floordiv; it has the sign of the divisor.", .id = FUNCTION_MOD,
+               .fails = FAILS_ON_TIMES, .widens = WIDENS_NARROW),
+    ARITHMETIC("pow", "**", OP_POW, NULLS_MAY_ARISE, "The power.", .id = FUNCTION_POW,
+               .fails = FAILS_UNLESS_FLOAT, .widens = WIDENS_NARROW, .checked = "checked_pow"),
     CHECKED("checked_add", "+", OP_ADD, "The sum of 64 bits; an overflow is an error."),
     CHECKED("checked_sub", "-", OP_SUB, "The difference of 64 bits; an overflow is an error."),
     CHECKED("checked_mul", "*", OP_MUL, "The product of 64 bits; an overflow is an error."),
     CHECKED("checked_pow", "**", OP_POW, "The power of 64 bits; an overflow is an error."),
     {.name = "neg",
+     .id = FUNCTION_NEG,
+     .fails = FAILS_ON_TIMES,
+     .is_strict = true,
+     .widens = WIDENS_UNSIGNED,
      .symbol = "-",
      .op = OP_NEG,
      .nulls = NULLS_OF_OPERANDS,

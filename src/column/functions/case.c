@@ -187,6 +187,7 @@ static dk_status refuse_call(const struct column_function *function,
 
 const struct column_function case_functions[] = {
     {.name = "case",
+     .fails = FAILS_NEVER,
      .help = "The value after the first true condition, else the last value or missing.",
      .parameters = "value ...",
      .least = 2,

@@ -209,12 +209,12 @@ static dk_status format_kernel(const struct column_function *function,
 #define CHECKED(called, number, says)                                                              \
     {                                                                                              \
         .name = "try_" called, .op = number, .help = says, .parameters = "other", .least = 2,      \
-        .most = 2, .rule = checked_rule, .kernel = checked_kernel                                  \
+        .most = 2, .fails = FAILS_NEVER, .rule = checked_rule, .kernel = checked_kernel            \
     }
 #define DECIMAL(called, type, runs, says)                                                          \
     {                                                                                              \
         .name = "try_" called, .op = type, .help = says, .parameters = "decimals", .least = 2,     \
-        .most = 2, .rule = rounding_rule, .kernel = runs                                           \
+        .most = 2, .fails = FAILS_NEVER, .rule = rounding_rule, .kernel = runs                     \
     }
 
 const struct column_function checked_functions[] = {
@@ -229,6 +229,7 @@ const struct column_function checked_functions[] = {
      .help = "The float as int64, without its fraction; missing if it does not fit.",
      .least = 1,
      .most = 1,
+     .fails = FAILS_NEVER,
      .rule = rounding_rule,
      .kernel = truncate_kernel},
     DECIMAL("round", DK_FLOAT64, round_kernel,

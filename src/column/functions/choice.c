@@ -224,15 +224,17 @@ static dk_status clip_kernel(const struct column_function *function,
 
 #define WHERE(called, choice, says)                                                                \
     {                                                                                              \
-        .name = called, .op = choice, .help = says, .parameters = "cond other", .least = 2,        \
-        .most = 3, .takes_containers = true, .nulls = NULLS_WITHOUT_OTHER, .rule = where_rule,     \
-        .kernel = where_kernel                                                                     \
+        .name = called, .id = FUNCTION_##choice, .op = CHOOSE_##choice, .fails = FAILS_ON_TIMES,   \
+        .help = says, .parameters = "cond other", .least = 2, .most = 3, .takes_containers = true, \
+        .nulls = NULLS_WITHOUT_OTHER, .rule = where_rule, .kernel = where_kernel                   \
     }
 
 const struct column_function choice_functions[] = {
-    WHERE("where", CHOOSE_WHERE, "The value where `cond` is true, else `other` or missing."),
-    WHERE("mask", CHOOSE_MASK, "The value where `cond` is false, else `other` or missing."),
+    WHERE("where", WHERE, "The value where `cond` is true, else `other` or missing."),
+    WHERE("mask", MASK, "The value where `cond` is false, else `other` or missing."),
     {.name = "fillna",
+     .id = FUNCTION_FILLNA,
+     .fails = FAILS_ON_TIMES,
      .nulls = NULLS_OF_CHOICE,
      .op = CHOOSE_VALID,
      .help = "The value, or `value` where it is missing.",
@@ -243,6 +245,8 @@ const struct column_function choice_functions[] = {
      .rule = fill_rule,
      .kernel = fill_kernel},
     {.name = "clip",
+     .id = FUNCTION_CLIP,
+     .fails = FAILS_IF_RETYPED,
      .nulls = NULLS_OF_CHOICE,
      .help = "The value, limited to the bounds.",
      .parameters = "lower upper",

@@ -76,19 +76,20 @@ static dk_status compare_rule(struct function_use *use, dk_error *err)
     return binary_rule(use, err);
 }
 
-#define COMPARISON(called, written, number, says)                                                  \
+#define COMPARISON(called, written, which, swapped, says)                                          \
     {                                                                                              \
-        .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
-        .least = 2, .most = 2, .wants_same_columns = true, .rule = compare_rule,                   \
-        .kernel = binary_kernel                                                                    \
+        .name = called, .symbol = written, .id = FUNCTION_##which, .op = OP_##which,               \
+        .mirrored = swapped, .fails = FAILS_NEVER, .is_simple_predicate = true, .help = says,      \
+        .parameters = "other", .least = 2, .most = 2, .wants_same_columns = true,                  \
+        .rule = compare_rule, .kernel = binary_kernel                                              \
     }
 
 const struct column_function comparison_functions[] = {
-    COMPARISON("eq", "==", OP_EQ, "Whether both are equal."),
-    COMPARISON("ne", "!=", OP_NE, "Whether they differ; also where one is missing."),
-    COMPARISON("lt", "<", OP_LT, "Whether the first is less."),
-    COMPARISON("le", "<=", OP_LE, "Whether the first is less or equal."),
-    COMPARISON("gt", ">", OP_GT, "Whether the first is greater."),
-    COMPARISON("ge", ">=", OP_GE, "Whether the first is greater or equal."),
+    COMPARISON("eq", "==", EQ, "eq", "Whether both are equal."),
+    COMPARISON("ne", "!=", NE, "ne", "Whether they differ; also where one is missing."),
+    COMPARISON("lt", "<", LT, "gt", "Whether the first is less."),
+    COMPARISON("le", "<=", LE, "ge", "Whether the first is less or equal."),
+    COMPARISON("gt", ">", GT, "lt", "Whether the first is greater."),
+    COMPARISON("ge", ">=", GE, "le", "Whether the first is greater or equal."),
     {0},
 };

@@ -273,7 +273,8 @@ static dk_status row_position_kernel(const struct column_function *function,
 #define ROW_KEY(called, keeps_missing, says)                                                       \
     {                                                                                              \
         .name = called, .op = keeps_missing, .help = says, .parameters = "key ...", .least = 1,    \
-        .most = ROW_KEY_MAX, .joins_keys = true, .rule = row_key_rule, .kernel = row_key_kernel    \
+        .most = ROW_KEY_MAX, .joins_keys = true, .fails = FAILS_NEVER, .rule = row_key_rule,       \
+        .kernel = row_key_kernel                                                                   \
     }
 
 static dk_status key_number_rule(struct function_use *use, dk_error *err)
@@ -326,6 +327,8 @@ static dk_status key_number_kernel(const struct column_function *function,
 
 const struct column_function conversion_functions[] = {
     {.name = "astype",
+     .id = FUNCTION_ASTYPE,
+     .fails = FAILS_IF_NARROWED,
      .nulls = NULLS_OF_CAST,
      .parameters = "dtype",
      .help = "The values as another type, such as \"int64\".",
@@ -340,6 +343,7 @@ const struct column_function conversion_functions[] = {
      .rule = exact_float_rule,
      .kernel = exact_float_kernel},
     {.name = "parse_int64",
+     .fails = FAILS_NEVER,
      .op = DK_INT64,
      .help = "The integer that the digits spell; missing for any other string.",
      .least = 1,
@@ -347,6 +351,7 @@ const struct column_function conversion_functions[] = {
      .rule = parse_rule,
      .kernel = parse_kernel},
     {.name = "parse_float64",
+     .fails = FAILS_NEVER,
      .op = DK_FLOAT64,
      .help = "The float nearest to a decimal number; missing for any other string.",
      .least = 1,
@@ -354,6 +359,8 @@ const struct column_function conversion_functions[] = {
      .rule = parse_rule,
      .kernel = parse_kernel},
     {.name = "to_numeric",
+     .id = FUNCTION_TO_NUMERIC,
+     .fails = FAILS_UNLESS_COERCED,
      .parameters = "dtype coerce",
      .help = "The strings as numbers. Others are an error, or with `coerce` missing.",
      .least = 2,
@@ -361,6 +368,8 @@ const struct column_function conversion_functions[] = {
      .rule = to_numeric_rule,
      .kernel = to_numeric_kernel},
     {.name = "words",
+     .id = FUNCTION_WORDS,
+     .fails = FAILS_NEVER,
      .help = "The strings that identify and order the categories.",
      .least = 1,
      .most = 1,
@@ -377,6 +386,8 @@ const struct column_function conversion_functions[] = {
      .rule = row_position_rule,
      .kernel = row_position_kernel},
     {.name = "row_key_part",
+     .id = FUNCTION_ROW_KEY_PART,
+     .fails = FAILS_ON_OTHER_ROWS,
      .help = "One of the columns that row_key encoded.",
      .parameters = "number types categories",
      .least = 3,
@@ -384,6 +395,7 @@ const struct column_function conversion_functions[] = {
      .rule = row_key_part_rule,
      .kernel = row_key_part_kernel},
     {.name = "key_number",
+     .fails = FAILS_NEVER,
      .parameters = "",
      .help = "The integer that a category such as \"01\" spells; missing if it is none.",
      .least = 1,

@@ -56,6 +56,7 @@ struct prepared_kernel {
 enum null_rule {
     NULLS_MAY_ARISE,     /* from any input, and from the function itself */
     NULLS_OF_OPERANDS,   /* an integer result has only those of the inputs */
+    NULLS_OF_DIVISION,   /* the same, and one for each divisor that is 0 */
     NULLS_OF_CHOICE,     /* each value is that of an input */
     NULLS_WITHOUT_OTHER, /* the same, and null stands in for a last input that is left out */
     NULLS_OF_FIRST,      /* as NULLS_MAY_ARISE, but the other inputs do not count */
@@ -64,8 +65,82 @@ enum null_rule {
     NULLS_UNCHANGED /* exactly those of the first input */
 };
 
+/* Identifies the functions that a rule builds on or takes apart. A rule that holds for a whole kind
+ * of functions asks for a property instead. */
+enum function_id {
+    FUNCTION_OTHER,
+    FUNCTION_ADD,
+    FUNCTION_SUB,
+    FUNCTION_MUL,
+    FUNCTION_FLOORDIV,
+    FUNCTION_MOD,
+    FUNCTION_POW,
+    FUNCTION_NEG,
+    FUNCTION_ABS,
+    FUNCTION_ROUND,
+    FUNCTION_EQ,
+    FUNCTION_NE,
+    FUNCTION_LT,
+    FUNCTION_LE,
+    FUNCTION_GT,
+    FUNCTION_GE,
+    FUNCTION_AND,
+    FUNCTION_OR,
+    FUNCTION_NOT,
+    FUNCTION_ISNA,
+    FUNCTION_NOTNA,
+    FUNCTION_MISSING_OF,
+    FUNCTION_MISSING_AND,
+    FUNCTION_MISSING_OR,
+    FUNCTION_ISIN,
+    FUNCTION_ISIN_SET,
+    FUNCTION_LOOKUP,
+    FUNCTION_RUNTIME_FILTER,
+    FUNCTION_WHERE,
+    FUNCTION_MASK,
+    FUNCTION_FILLNA,
+    FUNCTION_CLIP,
+    FUNCTION_ASTYPE,
+    FUNCTION_TO_NUMERIC,
+    FUNCTION_WORDS,
+    FUNCTION_ROW_KEY_PART,
+    FUNCTION_ROW_KEY_CONCAT,
+    FUNCTION_LOGICAL_CAST,
+    FUNCTION_WIDEN_DATES,
+    FUNCTION_DT_FIELD,
+    FUNCTION_NESTED_FIELD,
+    FUNCTION_NESTED_TO_FLAT,
+    FUNCTION_STRUCT_FIELD,
+    FUNCTION_LIST_LEN,
+    FUNCTION_LIST_GET,
+    FUNCTION_LIST_SLICE,
+    FUNCTION_LIST_JOIN
+};
+
+/* For which values a kernel can fail. The optimizer moves only calls that cannot. */
+enum failure_rule {
+    FAILS_ON_VALUES,
+    FAILS_NEVER,
+    FAILS_ON_TIMES,          /* timestamps and durations can overflow */
+    FAILS_UNLESS_FLOAT,      /* a float result is NaN instead */
+    FAILS_UNLESS_COERCED,    /* the same, if the third input is true */
+    FAILS_IF_RETYPED,        /* if the result has another type than the first input */
+    FAILS_IF_NARROWED,       /* a cast to a type that does not hold every value */
+    FAILS_AT_FULL_PRECISION, /* a decimal result with fewer digits has room for every value */
+    FAILS_ON_BACKTRACKING,   /* a regular expression can exceed its limit */
+    FAILS_ON_OTHER_ROWS      /* only on values that the plan never gives it */
+};
+
+/* How an operator takes integers with nulls, which are floats in pandas (frame/expr/widening.h). */
+enum widening_rule {
+    WIDENS_NOTHING,
+    WIDENS_NARROW,  /* to int64 */
+    WIDENS_UNSIGNED /* uint64 too, because results are often negative */
+};
+
 struct column_function {
     const char *name;
+    enum function_id id;
     const char *symbol; /* of an operator, as it is written; NULL: the first input has a method */
     /* The names of the inputs behind the first, with blanks between; "...": more of the same. */
     const char *parameters;
@@ -79,7 +154,16 @@ struct column_function {
     bool joins_keys;       /* the result is the row key of the inputs; `op`: of missing ones, too */
     bool gives_positions;  /* a pass numbers its rows in place of the kernel */
     bool takes_containers; /* inputs may be lists and structs */
-    int32_t op; /* what the rule and the kernel are told, where several rows share them */
+    int32_t op;           /* what the rule and the kernel are told, where several rows share them */
+    bool is_strict;       /* a numeric result is null wherever an input is */
+    bool only_adds_nulls; /* the result is the first input, a bool, or null */
+    bool is_simple_predicate; /* it cannot fail, and may run on a dictionary instead of its rows */
+    bool takes_na;            /* a third input is the result for missing strings */
+    bool gives_string_lists;
+    const char *mirrored; /* of a comparison: the one that gives the same for swapped inputs */
+    const char *checked;  /* the function that fails where this one wraps around */
+    enum widening_rule widens;
+    enum failure_rule fails;
     enum null_rule nulls;
     /* The greatest absolute value of an integer result, given those of the first and last input.
      * NULL: that of the inputs if `nulls` says that the values are theirs, else unknown. */
@@ -91,6 +175,28 @@ struct column_function {
      */
     bool (*window)(const struct view *const *inputs, dk_type type, struct view *out);
 };
+
+static inline bool function_is_comparison(const struct column_function *function)
+{
+    return function->mirrored != NULL;
+}
+
+/* <, <=, > or >=. */
+static inline bool function_compares_order(const struct column_function *function)
+{
+    return function->mirrored && function->id != FUNCTION_EQ && function->id != FUNCTION_NE;
+}
+
+static inline bool function_is_null_test(const struct column_function *function)
+{
+    return function->id == FUNCTION_ISNA || function->id == FUNCTION_NOTNA;
+}
+
+/* Whether each value of the result is that of an input. */
+static inline bool function_is_choice(const struct column_function *function)
+{
+    return function->nulls == NULLS_OF_CHOICE || function->nulls == NULLS_WITHOUT_OTHER;
+}
 
 /* Ends with a row without a name. */
 extern const struct column_function arithmetic_functions[];

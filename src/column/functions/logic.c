@@ -20,17 +20,21 @@ static dk_status runtime_filter_kernel(const struct column_function *function,
     return key_filter_apply(inputs[0], inputs[1], out, err);
 }
 
-#define LOGIC(called, written, number, says)                                                       \
+#define LOGIC(called, written, number, ...)                                                        \
     {                                                                                              \
-        .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
-        .least = 2, .most = 2, .rule = binary_rule, .kernel = binary_kernel                        \
+        .name = called, .symbol = written, .op = number, .help = __VA_ARGS__,                      \
+        .parameters = "other", .least = 2, .most = 2, .fails = FAILS_NEVER,                        \
+        .is_simple_predicate = true, .rule = binary_rule, .kernel = binary_kernel                  \
     }
 
 const struct column_function logic_functions[] = {
-    LOGIC("and", "&", OP_AND, "Whether both are true. Missing is false."),
-    LOGIC("or", "|", OP_OR, "Whether one is true. Missing is false."),
+    LOGIC("and", "&", OP_AND, "Whether both are true. Missing is false.", .id = FUNCTION_AND),
+    LOGIC("or", "|", OP_OR, "Whether one is true. Missing is false.", .id = FUNCTION_OR),
     LOGIC("xor", "^", OP_XOR, "Whether just one is true. Missing is false."),
     {.name = "not",
+     .id = FUNCTION_NOT,
+     .fails = FAILS_NEVER,
+     .is_simple_predicate = true,
      .symbol = "~",
      .op = OP_NOT,
      .help = "Whether it is not true.",
@@ -39,6 +43,9 @@ const struct column_function logic_functions[] = {
      .rule = unary_rule,
      .kernel = unary_kernel},
     {.name = "runtime_filter",
+     .id = FUNCTION_RUNTIME_FILTER,
+     .fails = FAILS_NEVER,
+     .is_simple_predicate = true,
      .parameters = "keys",
      .help = "Whether a join may find the value among `keys`. The optimizer adds these calls.",
      .least = 2,

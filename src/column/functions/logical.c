@@ -218,27 +218,31 @@ static dk_status fold_kernel(const struct column_function *function,
     return DK_OK;
 }
 
-#define LOGICAL(called, family, number, count, names, says)                                        \
+#define LOGICAL(called, family, number, count, names, ...)                                         \
     {                                                                                              \
-        .name = "logical." called, .op = (number), .help = (says), .parameters = (names),          \
+        .name = "logical." called, .op = (number), .help = __VA_ARGS__, .parameters = (names),     \
         .least = (count), .most = (count), .rule = family##_rule, .kernel = family##_kernel        \
     }
-#define SCALED(called, number)                                                                     \
-    LOGICAL(called, scaled, number, 4, "other type other_type", "Of decimals or wide times.")
+#define SCALED(called, number, failure)                                                            \
+    LOGICAL(called, scaled, number, 4, "other type other_type", "Of decimals or wide times.",      \
+            .fails = (failure))
 
 const struct column_function logical_functions[] = {
-    SCALED("add", OP_ADD),
-    SCALED("sub", OP_SUB),
-    SCALED("mul", OP_MUL),
-    SCALED("div", OP_DIV),
-    SCALED("eq", OP_EQ),
-    SCALED("ne", OP_NE),
-    SCALED("lt", OP_LT),
-    SCALED("le", OP_LE),
-    SCALED("gt", OP_GT),
-    SCALED("ge", OP_GE),
-    LOGICAL("cast", cast, 0, 4, "type dtype origin", "The values as another type."),
+    SCALED("add", OP_ADD, FAILS_AT_FULL_PRECISION),
+    SCALED("sub", OP_SUB, FAILS_AT_FULL_PRECISION),
+    SCALED("mul", OP_MUL, FAILS_AT_FULL_PRECISION),
+    SCALED("div", OP_DIV, FAILS_ON_VALUES),
+    SCALED("eq", OP_EQ, FAILS_NEVER),
+    SCALED("ne", OP_NE, FAILS_NEVER),
+    SCALED("lt", OP_LT, FAILS_NEVER),
+    SCALED("le", OP_LE, FAILS_NEVER),
+    SCALED("gt", OP_GT, FAILS_NEVER),
+    SCALED("ge", OP_GE, FAILS_NEVER),
+    LOGICAL("cast", cast, 0, 4, "type dtype origin", "The values as another type.",
+            .id = FUNCTION_LOGICAL_CAST, .fails = FAILS_IF_NARROWED),
     {.name = "logical.widen_dates",
+     .id = FUNCTION_WIDEN_DATES,
+     .fails = FAILS_NEVER,
      .help = "The date32 values in 8 bytes.",
      .parameters = "dtype",
      .least = 2,
@@ -250,7 +254,8 @@ const struct column_function logical_functions[] = {
     LOGICAL("abs", decimal, DECIMAL_ABS, 3, "type dtype", "A decimal without its sign."),
     LOGICAL("round", decimal, DECIMAL_ROUND, 4, "type dtype decimals", "A rounded decimal."),
     LOGICAL("mean", decimal, DECIMAL_MEAN, 4, "type dtype count", "A sum divided by its count."),
-    LOGICAL("fold", fold, FOLD_TIMESTAMP, 2, "type", "The timestamp in a year of its calendar."),
+    LOGICAL("fold", fold, FOLD_TIMESTAMP, 2, "type", "The timestamp in a year of its calendar.",
+            .fails = FAILS_NEVER),
     LOGICAL("folded_years", fold, FOLD_YEARS, 2, "type", "The years by which fold moves it."),
     {0},
 };

@@ -90,6 +90,9 @@ static dk_status set_kernel(const struct column_function *function,
 
 const struct column_function membership_functions[] = {
     {.name = "isin",
+     .id = FUNCTION_ISIN,
+     .fails = FAILS_NEVER,
+     .is_simple_predicate = true,
      .parameters = "*values",
      .help = "Whether the value is one of `values`.",
      .least = 2,
@@ -99,6 +102,8 @@ const struct column_function membership_functions[] = {
      .kernel = function_run_unprepared,
      .prepared = &isin_kernel},
     {.name = "isin_set",
+     .id = FUNCTION_ISIN_SET,
+     .fails = FAILS_NEVER,
      .parameters = "set",
      .help = "Whether the value is in `set`, a scalar that dk_isin() makes of a series.",
      .least = 2,

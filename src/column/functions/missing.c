@@ -49,14 +49,17 @@ static dk_status missing_kernel(const struct column_function *function,
     return DK_OK;
 }
 
-#define MISSING(called, decision, says)                                                            \
+#define MISSING(called, decision, ...)                                                             \
     {                                                                                              \
-        .name = called, .op = decision, .help = says, .parameters = "input ...", .least = 2,       \
-        .most = FUNCTION_INPUTS_MAX, .rule = missing_rule, .kernel = missing_kernel                \
+        .name = called, .op = decision, .help = __VA_ARGS__, .parameters = "input ...",            \
+        .least = 2, .most = FUNCTION_INPUTS_MAX, .fails = FAILS_NEVER, .only_adds_nulls = true,    \
+        .rule = missing_rule, .kernel = missing_kernel                                             \
     }
 
 const struct column_function missing_functions[] = {
     {.name = "isna",
+     .id = FUNCTION_ISNA,
+     .fails = FAILS_NEVER,
      .takes_containers = true,
      .op = OP_ISNA,
      .help = "Whether the value is missing.",
@@ -65,6 +68,8 @@ const struct column_function missing_functions[] = {
      .rule = unary_rule,
      .kernel = unary_kernel},
     {.name = "notna",
+     .id = FUNCTION_NOTNA,
+     .fails = FAILS_NEVER,
      .takes_containers = true,
      .op = OP_NOTNA,
      .help = "Whether there is a value.",
@@ -72,8 +77,11 @@ const struct column_function missing_functions[] = {
      .most = 1,
      .rule = unary_rule,
      .kernel = unary_kernel},
-    MISSING("missing_of", NONE_DECIDES, "The bool, or missing where an input is."),
-    MISSING("missing_or", TRUE_DECIDES, "The same, but true where one input is."),
-    MISSING("missing_and", FALSE_DECIDES, "The same, but false where one input is."),
+    MISSING("missing_of", NONE_DECIDES, "The bool, or missing where an input is.",
+            .id = FUNCTION_MISSING_OF),
+    MISSING("missing_or", TRUE_DECIDES, "The same, but true where one input is.",
+            .id = FUNCTION_MISSING_OR),
+    MISSING("missing_and", FALSE_DECIDES, "The same, but false where one input is.",
+            .id = FUNCTION_MISSING_AND),
     {0},
 };

@@ -253,37 +253,51 @@ static dk_status leaf_kernel(const struct column_function *function,
         (enum nested_kind)integer_in(inputs[1]), type_in(inputs[2]), inputs[0], out, err);
 }
 
-#define MEMBERS(called, family, number, fewest, count, names, says)                                \
-    .name = (called), .op = (number), .help = (says), .parameters = (names), .least = (fewest),    \
-    .most = (count), .takes_containers = true, .rule = family##_rule, .kernel = family##_kernel
+#define MEMBERS(called, family, number, fewest, count, names, ...)                                 \
+    .name = (called), .op = (number), .help = __VA_ARGS__, .parameters = (names),                  \
+    .least = (fewest), .most = (count), .takes_containers = true, .rule = family##_rule,           \
+    .kernel = family##_kernel
 #define FUNCTION(...)                                                                              \
     {                                                                                              \
         MEMBERS(__VA_ARGS__)                                                                       \
     }
-#define INTERNAL(called, family, number, count, names, says)                                       \
-    FUNCTION("nested." called, family, number, count, count, names, says)
+#define INTERNAL(called, family, number, count, names, ...)                                        \
+    FUNCTION("nested." called, family, number, count, count, names, __VA_ARGS__)
 
 const struct column_function nested_functions[] = {
-    FUNCTION("struct.field", user, 0, 2, 2, "name_or_index", "A field of each struct."),
-    FUNCTION("list.len", user, 0, 1, 1, NULL, "The number of items in each list."),
-    FUNCTION("list.get", user, 0, 2, 2, "i", "The item at a position; missing if there is none."),
-    FUNCTION("list.slice", user, 0, 1, 4, "start stop step", "A slice of each list."),
-    FUNCTION("list.join", user, 0, 2, 2, "sep", "The strings of each list, joined."),
+    FUNCTION("struct.field", user, 0, 2, 2, "name_or_index", "A field of each struct.",
+             .id = FUNCTION_STRUCT_FIELD),
+    FUNCTION("list.len", user, 0, 1, 1, NULL, "The number of items in each list.",
+             .id = FUNCTION_LIST_LEN),
+    FUNCTION("list.get", user, 0, 2, 2, "i", "The item at a position; missing if there is none.",
+             .id = FUNCTION_LIST_GET),
+    FUNCTION("list.slice", user, 0, 1, 4, "start stop step", "A slice of each list.",
+             .id = FUNCTION_LIST_SLICE),
+    FUNCTION("list.join", user, 0, 2, 2, "sep", "The strings of each list, joined.",
+             .id = FUNCTION_LIST_JOIN),
     FUNCTION("str.split", split, SIDE_LEFT, 1, 3, "pat n",
-             "The list of parts, split at `pat` or at whitespace."),
-    FUNCTION("str.rsplit", split, SIDE_RIGHT, 1, 3, "pat n", "The same, split from the end."),
+             "The list of parts, split at `pat` or at whitespace.", .fails = FAILS_NEVER,
+             .gives_string_lists = true),
+    FUNCTION("str.rsplit", split, SIDE_RIGHT, 1, 3, "pat n", "The same, split from the end.",
+             .fails = FAILS_NEVER, .gives_string_lists = true),
     {MEMBERS("nested.field", part, PART_FIELD, 3, 3, "dtype position",
              "The stored values of a field."),
-     .window = field_window},
-    INTERNAL("get", part, PART_ITEM, 3, "dtype position", "The stored values of an item."),
-    INTERNAL("slice", list, LIST_SLICE, 4, "start stop step", "A slice of each list."),
-    INTERNAL("len", list, LIST_LENGTH, 1, NULL, "The number of items in each list."),
-    INTERNAL("join", join, 0, 2, "sep", "The strings of each list, joined."),
-    INTERNAL("pack", pack, 0, 1, NULL, "Each value as a field."),
-    INTERNAL("collected", typed, TYPED_COLLECTED, 2, "type", "Concatenated fields as a list."),
-    INTERNAL("decoded", typed, TYPED_DECODED, 2, "type", "Encoded rows as lists or structs."),
-    INTERNAL("json", typed, TYPED_JSON, 2, "type", "Each value as JSON."),
-    INTERNAL("to_flat", leaf, LEAF_TO_FLAT, 3, "kind dtype", "Leaves as a column."),
+     .fails = FAILS_NEVER, .id = FUNCTION_NESTED_FIELD, .window = field_window},
+    INTERNAL("get", part, PART_ITEM, 3, "dtype position", "The stored values of an item.",
+             .fails = FAILS_NEVER),
+    INTERNAL("slice", list, LIST_SLICE, 4, "start stop step", "A slice of each list.",
+             .fails = FAILS_NEVER),
+    INTERNAL("len", list, LIST_LENGTH, 1, NULL, "The number of items in each list.",
+             .fails = FAILS_NEVER),
+    INTERNAL("join", join, 0, 2, "sep", "The strings of each list, joined.", .fails = FAILS_NEVER),
+    INTERNAL("pack", pack, 0, 1, NULL, "Each value as a field.", .fails = FAILS_NEVER),
+    INTERNAL("collected", typed, TYPED_COLLECTED, 2, "type", "Concatenated fields as a list.",
+             .fails = FAILS_NEVER),
+    INTERNAL("decoded", typed, TYPED_DECODED, 2, "type", "Encoded rows as lists or structs.",
+             .fails = FAILS_NEVER),
+    INTERNAL("json", typed, TYPED_JSON, 2, "type", "Each value as JSON.", .fails = FAILS_NEVER),
+    INTERNAL("to_flat", leaf, LEAF_TO_FLAT, 3, "kind dtype", "Leaves as a column.",
+             .id = FUNCTION_NESTED_TO_FLAT),
     INTERNAL("from_flat", leaf, LEAF_FROM_FLAT, 3, "kind type", "A column as leaves."),
     {0},
 };

@@ -118,13 +118,13 @@ static dk_status extreme_kernel(const struct column_function *function,
 
 #define OF_ONE(called, number, its_rule, its_kernel, says)                                         \
     {                                                                                              \
-        .name = #called, .op = number, .help = says, .least = 1, .most = 1, .rule = its_rule,      \
-        .kernel = its_kernel                                                                       \
+        .name = #called, .op = number, .help = says, .least = 1, .most = 1,                        \
+        .fails = FAILS_ON_TIMES, .rule = its_rule, .kernel = its_kernel                            \
     }
 #define OF_TWO(called, number, its_rule, its_kernel, says)                                         \
     {                                                                                              \
         .name = #called, .op = number, .help = says, .parameters = "other", .least = 2, .most = 2, \
-        .rule = its_rule, .kernel = its_kernel                                                     \
+        .fails = FAILS_ON_TIMES, .rule = its_rule, .kernel = its_kernel                            \
     }
 #define OF_FLOAT(name, function, help) OF_ONE(name, MATH_##name, float_rule, math_kernel, help),
 #define ROUNDING(name, function, help) OF_ONE(name, MATH_##name, rounding_rule, math_kernel, help),
@@ -133,6 +133,10 @@ static dk_status extreme_kernel(const struct column_function *function,
 
 const struct column_function number_functions[] = {
     {.name = "abs",
+     .id = FUNCTION_ABS,
+     .fails = FAILS_ON_TIMES,
+     .is_strict = true,
+     .widens = WIDENS_NARROW,
      .nulls = NULLS_OF_OPERANDS,
      .op = OP_ABS,
      .help = "The value without its sign.",
@@ -141,6 +145,8 @@ const struct column_function number_functions[] = {
      .rule = unary_rule,
      .kernel = unary_kernel},
     {.name = "round",
+     .id = FUNCTION_ROUND,
+     .fails = FAILS_ON_TIMES,
      .help = "Rounded to `decimals` places; ties go to the even digit.",
      .parameters = "decimals",
      .least = 1,

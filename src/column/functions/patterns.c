@@ -318,25 +318,26 @@ static dk_status search_rule(struct function_use *use, dk_error *err)
     return DK_OK;
 }
 
-#define SEARCH(called, method, takes, at_least, at_most, says)                                     \
+#define SEARCH(called, method, takes, at_least, at_most, ...)                                      \
     {                                                                                              \
-        .name = "str." called, .op = method, .help = says, .parameters = takes, .least = at_least, \
-        .most = at_most, .rule = search_rule, .kernel = function_run_unprepared,                   \
-        .prepared = &search_kernel                                                                 \
+        .name = "str." called, .op = method, .help = __VA_ARGS__, .parameters = takes,             \
+        .least = at_least, .most = at_most, .fails = FAILS_ON_BACKTRACKING, .rule = search_rule,   \
+        .kernel = function_run_unprepared, .prepared = &search_kernel                              \
     }
 
 const struct column_function pattern_functions[] = {
-    SEARCH("contains", CONTAINS, "pat na regex case flags", 2, 6,
-           "Whether `pat` matches anywhere."),
-    SEARCH("match", MATCH, "pat na case flags", 2, 5, "Whether `pat` matches at the start."),
+    SEARCH("contains", CONTAINS, "pat na regex case flags", 2, 6, "Whether `pat` matches anywhere.",
+           .takes_na = true),
+    SEARCH("match", MATCH, "pat na case flags", 2, 5, "Whether `pat` matches at the start.",
+           .takes_na = true),
     SEARCH("fullmatch", FULLMATCH, "pat na case flags", 2, 5,
-           "Whether `pat` matches the whole string."),
+           "Whether `pat` matches the whole string.", .takes_na = true),
     SEARCH("count", COUNT, "pat flags", 2, 3, "The number of matches of `pat`."),
     SEARCH("extract", EXTRACT, "pat group flags", 2, 4,
            "A group of the first match of `pat`; by default the first."),
     SEARCH("replace", REPLACE, "pat repl n regex case flags", 3, 7,
            "The string with `repl` in place of each match of `pat`."),
     SEARCH("findall", FINDALL, "pat flags", 2, 3,
-           "The list of all matches of `pat`, or of its group."),
+           "The list of all matches of `pat`, or of its group.", .gives_string_lists = true),
     {0},
 };

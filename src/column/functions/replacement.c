@@ -186,6 +186,7 @@ static const struct prepared_kernel lookup_kernel = {lookup_prepare, lookup_run,
 
 const struct column_function replacement_functions[] = {
     {.name = "replace",
+     .fails = FAILS_NEVER,
      .parameters = "*pairs",
      .help = "The value, or the one that follows it in `pairs`: old, new, old, new ...",
      .least = 2,
@@ -195,6 +196,8 @@ const struct column_function replacement_functions[] = {
      .kernel = function_run_unprepared,
      .prepared = &replace_kernel},
     {.name = "lookup",
+     .id = FUNCTION_LOOKUP,
+     .fails = FAILS_NEVER,
      .nulls = NULLS_OF_LAST,
      .parameters = "*keys *values",
      .help = "The value that goes with the equal key, or a missing one.",

@@ -224,12 +224,13 @@ static dk_status join_kernel(const struct column_function *function,
 #define STRIP(called, side, says)                                                                  \
     {                                                                                              \
         .name = "str." called, .op = side, .help = says, .parameters = "to_strip", .least = 1,     \
-        .most = 2, .rule = strip_rule, .kernel = strip_kernel                                      \
+        .most = 2, .fails = FAILS_NEVER, .rule = strip_rule, .kernel = strip_kernel                \
     }
 #define FIND(called, place, says)                                                                  \
     {                                                                                              \
         .name = "str." called, .op = place, .help = says, .parameters = "pat na", .least = 2,      \
-        .most = 3, .rule = find_rule, .kernel = find_kernel                                        \
+        .most = 3, .fails = FAILS_NEVER, .is_simple_predicate = true, .takes_na = true,            \
+        .rule = find_rule, .kernel = find_kernel                                                   \
     }
 
 const struct column_function text_functions[] = {
@@ -242,6 +243,7 @@ const struct column_function text_functions[] = {
      .help = "The number of letters.",
      .least = 1,
      .most = 1,
+     .fails = FAILS_NEVER,
      .rule = length_rule,
      .kernel = length_kernel},
     {.name = "str.slice",
@@ -249,6 +251,7 @@ const struct column_function text_functions[] = {
      .parameters = "start stop",
      .least = 1,
      .most = 3,
+     .fails = FAILS_NEVER,
      .rule = slice_rule,
      .kernel = slice_kernel},
     TEXT_FUNCTION("get", get, 0, 2, 2, "i",

@@ -11,12 +11,13 @@ extern const struct column_function edit_functions[];
 extern const struct column_function time_text_functions[];
 
 /* A row for the functions `family`_rule and `family`_kernel. */
-#define TABLE_ROW(called, family, number, fewest, count, names, says)                              \
+#define TABLE_ROW(called, family, number, fewest, count, names, ...)                               \
     {                                                                                              \
-        .name = (called), .op = (number), .help = (says), .parameters = (names),                   \
+        .name = (called), .op = (number), .help = __VA_ARGS__, .parameters = (names),              \
         .least = (fewest), .most = (count), .rule = family##_rule, .kernel = family##_kernel       \
     }
-#define TEXT_FUNCTION(called, ...) TABLE_ROW("str." called, __VA_ARGS__)
+/* A function of strings that takes every value. */
+#define TEXT_FUNCTION(called, ...) TABLE_ROW("str." called, __VA_ARGS__, .fails = FAILS_NEVER)
 
 /* Checks the inputs behind the first. `kinds` has a letter for each: 's' for a string, 'i' for an
  * integer and 'b' for a bool. Those with a capital may be left out.   Errors: DK_ENOTSUP. */

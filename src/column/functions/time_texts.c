@@ -144,14 +144,18 @@ static dk_status epoch_kernel(const struct column_function *function,
 }
 
 const struct column_function time_text_functions[] = {
-    TABLE_ROW("dt.strftime", strftime, 0, 2, 2, "date_format", "The timestamp in a format."),
-    TABLE_ROW("dt.day_name", strftime, 'A', 1, 1, NULL, "The English name of the weekday."),
-    TABLE_ROW("dt.month_name", strftime, 'B', 1, 1, NULL, "The English name of the month."),
+    TABLE_ROW("dt.strftime", strftime, 0, 2, 2, "date_format", "The timestamp in a format.",
+              .fails = FAILS_NEVER),
+    TABLE_ROW("dt.day_name", strftime, 'A', 1, 1, NULL, "The English name of the weekday.",
+              .fails = FAILS_NEVER),
+    TABLE_ROW("dt.month_name", strftime, 'B', 1, 1, NULL, "The English name of the month.",
+              .fails = FAILS_NEVER),
     TABLE_ROW("to_datetime", strptime, false, 2, 6, "format dtype errors utc padded",
               "The timestamp in a string, as pandas reads it. `padded` lists those of the "
               "directives H and I that may have a blank for their first digit."),
     TABLE_ROW("str.strptime", strptime, true, 2, 2, "format",
-              "The same as Python's datetime.strptime() reads it; missing if it does not match."),
+              "The same as Python's datetime.strptime() reads it; missing if it does not match.",
+              .fails = FAILS_NEVER),
     TABLE_ROW("from_epoch", epoch, 0, 2, 3, "unit dtype",
               "The timestamp so many units after 1970."),
     {0},

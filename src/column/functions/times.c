@@ -324,12 +324,15 @@ static double duration_bound(int32_t part, double first, double last)
      .least = 1,                                                                                   \
      .most = 1,                                                                                    \
      .bound = field_bound,                                                                         \
+     .id = FUNCTION_DT_FIELD,                                                                      \
+     .fails = FAILS_NEVER,                                                                         \
      .rule = field_rule,                                                                           \
      .kernel = field_kernel},
 #define PART(called, family, field, limit, says)                                                   \
     {                                                                                              \
         .name = "dt." called, .op = field, .help = says, .is_attribute = true, .least = 1,         \
-        .most = 1, .bound = limit, .rule = family##_rule, .kernel = family##_kernel                \
+        .most = 1, .fails = FAILS_NEVER, .bound = limit, .rule = family##_rule,                    \
+        .kernel = family##_kernel                                                                  \
     }
 
 const struct column_function time_functions[] = {

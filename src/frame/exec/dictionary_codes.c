@@ -151,7 +151,7 @@ bool codes_suit_cast(const struct morsel *morsel, const struct step *step)
 {
     const struct view *input = morsel_view(morsel, step->inputs[0]);
     return input->type == DK_CATEGORY && input->dictionary && codes_are_wanted(morsel, step->out) &&
-           strcmp(step->function->name, "astype") == 0;
+           step->function->id == FUNCTION_ASTYPE;
 }
 
 /* The results are the string of each category, and then a null. */

@@ -1,30 +1,11 @@
 #include "frame/exec/dictionary_filter.h"
 
-#include <string.h>
-
 /* While masks are searched, it marks the registers of literals and scalars. */
 #define CONSTANT (-1)
 
 bool step_is_safe_predicate(const struct step *step)
 {
-    static const char *const names[] = {"eq",
-                                        "ne",
-                                        "lt",
-                                        "le",
-                                        "gt",
-                                        "ge",
-                                        "and",
-                                        "or",
-                                        "not",
-                                        "isin",
-                                        "runtime_filter",
-                                        "str.startswith",
-                                        "str.endswith"};
-    for (size_t i = 0; step->kind == STEP_CALL && i < sizeof(names) / sizeof(*names); i++) {
-        if (strcmp(step->function->name, names[i]) == 0)
-            return true;
-    }
-    return false;
+    return step->kind == STEP_CALL && step->function->is_simple_predicate;
 }
 
 /* The mark of the only load that the inputs of a predicate depend on; 0: there is none. */

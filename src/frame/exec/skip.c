@@ -2,8 +2,6 @@
  * column of the source with a literal or a runtime filter, and several of these joined by "and". */
 #include "frame/exec/skip.h"
 
-#include <string.h>
-
 #include "column/kernels/join/key_filter.h"
 #include "column/table.h"
 #include "frame/exec/dictionary_filter.h"
@@ -29,15 +27,9 @@ static const struct step *step_of(const struct program *program, int32_t reg)
 
 static void add_comparison(struct search *search, const struct step *call)
 {
-    static const struct {
-        const char *name;
-        enum source_comparison as_is;
-        enum source_comparison turned; /* with the literal first */
-    } known[] = {{"lt", SOURCE_LESS, SOURCE_GREATER},
-                 {"le", SOURCE_LESS, SOURCE_GREATER},
-                 {"gt", SOURCE_GREATER, SOURCE_LESS},
-                 {"ge", SOURCE_GREATER, SOURCE_LESS},
-                 {"eq", SOURCE_EQUAL, SOURCE_EQUAL}};
+    enum function_id id = call->function->id;
+    if (id != FUNCTION_EQ && !function_compares_order(call->function))
+        return;
     const struct step *left = step_of(search->program, call->inputs[0]);
     const struct step *right = step_of(search->program, call->inputs[1]);
     if (!left || !right || search->count == CONDITIONS_MAX)
@@ -47,12 +39,10 @@ static void add_comparison(struct search *search, const struct step *call)
     if (column->kind != STEP_LOAD || literal->kind != STEP_LITERAL ||
         literal->col->literal->view.nrows != 1)
         return;
-    for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
-        if (strcmp(known[i].name, call->function->name) == 0)
-            search->out[search->count++] = (struct source_condition){
-                column->number, is_turned ? known[i].turned : known[i].as_is,
-                &literal->col->literal->view};
-    }
+    bool is_less = (id == FUNCTION_LT || id == FUNCTION_LE) != is_turned;
+    enum source_comparison order = is_less ? SOURCE_LESS : SOURCE_GREATER;
+    search->out[search->count++] = (struct source_condition){
+        column->number, id == FUNCTION_EQ ? SOURCE_EQUAL : order, &literal->col->literal->view};
 }
 
 /* Statistics describe the values that are not null, so null keys must not pass. */
@@ -72,12 +62,7 @@ static void add_runtime_filter(struct search *search, const struct step *call)
 /* Such a call makes some rows of its first input null, and none true that was not. */
 static bool only_adds_nulls(const struct step *step)
 {
-    static const char *const names[] = {"missing_of", "missing_and", "missing_or"};
-    for (size_t i = 0; step->kind == STEP_CALL && i < sizeof(names) / sizeof(*names); i++) {
-        if (strcmp(step->function->name, names[i]) == 0)
-            return true;
-    }
-    return false;
+    return step->kind == STEP_CALL && step->function->only_adds_nulls;
 }
 
 /* Adds what holds wherever `mask` is true. So the search ends at "not" and "or". */
@@ -88,10 +73,10 @@ static void add_conditions(struct search *search, int32_t mask, int depth)
         step = step_of(search->program, step->inputs[0]);
     if (!step || step->kind != STEP_CALL || step->ninputs != 2 || depth == CONDITIONS_MAX)
         return;
-    if (strcmp(step->function->name, "and") == 0) {
+    if (step->function->id == FUNCTION_AND) {
         add_conditions(search, step->inputs[0], depth + 1);
         add_conditions(search, step->inputs[1], depth + 1);
-    } else if (strcmp(step->function->name, "runtime_filter") == 0) {
+    } else if (step->function->id == FUNCTION_RUNTIME_FILTER) {
         add_runtime_filter(search, step);
     } else {
         add_comparison(search, step);

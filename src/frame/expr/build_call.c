@@ -233,7 +233,7 @@ static dk_status call_into(const struct request *request, struct columns *out,
     if (!out->count) /* the only frame has no columns */
         *rows = request->inputs[0].expression->rows;
     DK_TRY(call_common(request, out, rows, err));
-    if (strcmp(request->function->name, "pow") == 0)
+    if (request->function->id == FUNCTION_POW)
         DK_TRY(call_lacking_powers(request, out, err));
     return fill_lacking(request->dk, *rows, out, err);
 }
@@ -308,7 +308,7 @@ static dk_frame call_with_pairs(const struct request *request, size_t ninputs)
 static dk_frame call_with_list(const struct request *request, size_t ninputs)
 {
     if (has_logical_series(request->inputs, ninputs))
-        return strcmp(request->function->name, "isin") == 0
+        return request->function->id == FUNCTION_ISIN
                    ? logical_isin(request->inputs[0], request->inputs + 1, ninputs - 1)
                    : frame_fail(request->dk, DK_ETYPE,
                                 "%s does not take decimals, wide times or binary: use where()",

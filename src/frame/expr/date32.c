@@ -11,7 +11,7 @@
 
 const struct col *date32_of(const struct col *column)
 {
-    bool widens = column->kind == COL_CALL && strcmp(column->function->name, WIDEN_FUNCTION) == 0;
+    bool widens = column->kind == COL_CALL && column->function->id == FUNCTION_WIDEN_DATES;
     return widens ? column->inputs[0] : NULL;
 }
 
@@ -155,12 +155,11 @@ dk_status date32_narrow_inputs(struct expressions *expressions,
                                int32_t ninputs)
 {
     enum binary_op op = (enum binary_op)function->op;
-    if (ninputs == 1 && date32_of(inputs[0]) &&
-        (strcmp(function->name, "isna") == 0 || strcmp(function->name, "notna") == 0))
+    if (ninputs == 1 && date32_of(inputs[0]) && function_is_null_test(function))
         inputs[0] = date32_of(inputs[0]);
-    if (ninputs == 2 && strcmp(function->name, "isin") == 0)
+    if (ninputs == 2 && function->id == FUNCTION_ISIN)
         return narrow_with_list(expressions, inputs);
-    if (ninputs != 2 || function->kernel != binary_kernel || !binary_is_compare(op))
+    if (!function_is_comparison(function))
         return DK_OK;
     if (!date32_are_alike(inputs[0], inputs[1]))
         return narrow_with_literal(expressions, op, inputs, inputs[1]->kind == COL_LITERAL);

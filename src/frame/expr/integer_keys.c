@@ -86,11 +86,6 @@ enum integer_key integer_key_derive(const struct col *column)
                                                                     : INTEGER_KEY_NONE;
 }
 
-static bool is_named(const struct column_function *function, const char *a, const char *b)
-{
-    return strcmp(function->name, a) == 0 || strcmp(function->name, b) == 0;
-}
-
 dk_status integer_key_as_number(dk_context *dk, const struct col **column, dk_error *err)
 {
     const struct col *key = *column;
@@ -106,9 +101,9 @@ dk_status integer_keys_convert(dk_context *dk, const struct column_function *fun
     if (type_plain(key->type) != DK_CATEGORY || type_is_carried(inputs[1 - side]->type))
         return DK_OK;
     dk_type other = type_plain(inputs[1 - side]->type);
-    bool is_order = is_named(function, "lt", "le") || is_named(function, "gt", "ge");
-    bool is_list = strcmp(function->name, "isin") == 0;
-    if (type_is_number(other) && (is_order || is_list || is_named(function, "eq", "ne"))) {
+    bool is_order = function_compares_order(function);
+    bool is_list = function->id == FUNCTION_ISIN;
+    if (type_is_number(other) && (is_list || function_is_comparison(function))) {
         DK_TRY(integer_key_as_number(dk, &inputs[side], err));
         bool needs_floats = inputs[side] != key && is_list && type_is_float(other);
         return needs_floats ? column_cast(dk, DK_FLOAT64, &inputs[side], err) : DK_OK;

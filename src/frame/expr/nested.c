@@ -191,13 +191,13 @@ static dk_status lower_slice(const struct logical_call *call, const struct neste
 }
 
 static dk_status lower_list_call(const struct logical_call *call, const struct nested_type *type,
-                                 const char *name, const struct col **out)
+                                 const struct col **out)
 {
-    if (strcmp(name, "get") == 0)
+    if (call->function->id == FUNCTION_LIST_GET)
         return lower_get(call, type, out);
-    if (strcmp(name, "slice") == 0)
+    if (call->function->id == FUNCTION_LIST_SLICE)
         return lower_slice(call, type, out);
-    if (strcmp(name, "len") == 0)
+    if (call->function->id == FUNCTION_LIST_LEN)
         return call_kernel(call->dk, "nested.len", call->inputs, 1,
                            with_flags(DK_INT64, type->flags), out, call->err);
     if (!nested_is_string(type->children))
@@ -209,11 +209,6 @@ static dk_status lower_list_call(const struct logical_call *call, const struct n
 
 /* ---- any call ---- */
 
-static bool is_split(const char *name)
-{
-    return strcmp(name, "str.split") == 0 || strcmp(name, "str.rsplit") == 0;
-}
-
 static dk_status lower_split(const struct logical_call *call, const struct col **out)
 {
     dk_type type = NESTED_TYPE;
@@ -224,7 +219,7 @@ static dk_status lower_split(const struct logical_call *call, const struct col *
 
 static bool asks_for_strings(const struct logical_call *call)
 {
-    if (strcmp(call->function->name, "astype") != 0 || !is_literal_of(call->inputs[1], DK_TEXT))
+    if (call->function->id != FUNCTION_ASTYPE || !is_literal_of(call->inputs[1], DK_TEXT))
         return false;
     struct word name = word_at(&call->inputs[1]->literal->view, 0);
     return type_named(name.bytes, name.nbytes) == DK_TEXT;
@@ -238,21 +233,22 @@ static dk_status lower_json(const struct logical_call *call, const struct col **
 
 dk_status nested_lower(const struct logical_call *call, const struct col **out)
 {
-    const char *name = call->function->name;
+    enum function_id id = call->function->id;
+    bool takes_lists = id == FUNCTION_LIST_LEN || id == FUNCTION_LIST_GET ||
+                       id == FUNCTION_LIST_SLICE || id == FUNCTION_LIST_JOIN;
     const struct nested_type *type = nested_tree_of(call->dk, call->inputs[0]->type);
     *out = NULL;
-    if ((is_split(name) || strcmp(name, "str.findall") == 0) &&
-        !type_is_carried(call->inputs[0]->type))
+    if (call->function->gives_string_lists && !type_is_carried(call->inputs[0]->type))
         return lower_split(call, out);
     if (!type)
         return DK_OK;
     if (asks_for_strings(call))
         return lower_json(call, out);
-    if (type->kind == NESTED_STRUCT && strcmp(name, "struct.field") == 0)
+    if (type->kind == NESTED_STRUCT && id == FUNCTION_STRUCT_FIELD)
         return lower_field(call, type, out);
-    if (nested_is_list(type) && strncmp(name, "list.", 5) == 0)
-        return lower_list_call(call, type, name + 5, out);
-    if (strncmp(name, "list.", 5) != 0 && strncmp(name, "struct.", 7) != 0)
+    if (nested_is_list(type) && takes_lists)
+        return lower_list_call(call, type, out);
+    if (!takes_lists && id != FUNCTION_STRUCT_FIELD)
         return DK_OK;
     return error_set(call->err, DK_ETYPE, "the column has the type %.300s",
                      nested_name_of(call->dk, call->inputs[0]->type));
@@ -263,12 +259,6 @@ dk_status nested_decoded(dk_context *dk, const struct col *strings, dk_type type
 {
     const struct col *inputs[] = {strings, name_literal(dk, type)};
     return call_kernel(dk, "nested.decoded", inputs, 2, type, out, err);
-}
-
-bool nested_call_is_total(const struct col *call)
-{
-    const char *name = call->function->name;
-    return is_split(name) || (strncmp(name, "nested.", 7) == 0 && !strstr(name, "_flat"));
 }
 
 /* ---- agg("list") ---- */

@@ -38,7 +38,4 @@ dk_status nested_collect(dk_context *dk, const struct rowset *rows, const struct
 dk_status nested_decoded(dk_context *dk, const struct col *strings, dk_type type,
                          const struct col **out, dk_error *err) DK_NODISCARD;
 
-/* Whether it is a call of nested_functions that only damaged rows make fail. */
-bool nested_call_is_total(const struct col *call);
-
 #endif

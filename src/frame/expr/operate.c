@@ -1,7 +1,5 @@
 #include "frame/expr/operate.h"
 
-#include <string.h>
-
 #include "column/kernels/join/align.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
@@ -246,8 +244,7 @@ static dk_status mend(dk_context *dk, const struct meeting *meeting, const struc
 /* Whether astype() only says what missing values are. */
 static bool is_renamed_type(const struct function_use *use)
 {
-    return type_plain(use->type) == use->inputs[0].type &&
-           strcmp(use->function->name, "astype") == 0;
+    return type_plain(use->type) == use->inputs[0].type && use->function->id == FUNCTION_ASTYPE;
 }
 
 /* The same values: as the column itself, if it has the type. */

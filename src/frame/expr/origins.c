@@ -1,7 +1,5 @@
 #include "frame/expr/origins.h"
 
-#include <string.h>
-
 #include "frame/ops/operator.h"
 
 const struct col *origin_in_input(const struct regroup *regroup, int32_t column, int32_t input)
@@ -44,15 +42,15 @@ static const struct col *origin_of_level(const struct col *column, int64_t level
         return column;
     if (column->function->joins_keys)
         return level < column->ninputs ? origin_of_level(column->inputs[level], 0) : NULL;
-    if (strcmp(column->function->name, "row_key_part") == 0) {
+    if (column->function->id == FUNCTION_ROW_KEY_PART) {
         const struct col *part = column->inputs[1];
         bool is_known = part->kind == COL_LITERAL && part->type == DK_INT64;
         return is_known
                    ? origin_of_level(column->inputs[0], *(const int64_t *)part->literal->view.data)
                    : NULL;
     }
-    return strcmp(column->function->name, "words") == 0 ? origin_of_level(column->inputs[0], level)
-                                                        : column;
+    return column->function->id == FUNCTION_WORDS ? origin_of_level(column->inputs[0], level)
+                                                  : column;
 }
 
 const struct col *origin_of_index(const struct col *column)

@@ -16,7 +16,7 @@ static double part_left(struct dag *dag, const struct rowset *rows)
 static double find_rows_left(struct dag *dag, const struct rowset *rows)
 {
     double nrows = estimate_rows(dag, rows);
-    if (rows->kind == ROWS_FILTER && is_call_of(rows->column, "runtime_filter"))
+    if (rows->kind == ROWS_FILTER && is_call_of(rows->column, FUNCTION_RUNTIME_FILTER))
         nrows *= estimate_selectivity(dag, rows->column);
     if (rows->kind == ROWS_FILTER || rows->kind == ROWS_GROUP)
         return nrows * part_left(dag, rows->left);

@@ -70,7 +70,7 @@ static bool unite_types(struct dag *dag, const struct col *pair[2])
 
 static void add_equality(struct dag *dag, struct dag_node *node, const struct col *predicate)
 {
-    for (int turned = 0; turned < 2 && is_call_of(predicate, "eq"); turned++) {
+    for (int turned = 0; turned < 2 && is_call_of(predicate, FUNCTION_EQ); turned++) {
         const struct col *pair[] = {key_of_side(dag, node->rows, 0, predicate->inputs[turned]),
                                     key_of_side(dag, node->rows, 1, predicate->inputs[!turned])};
         if (!pair[0] || !pair[1] || !unite_types(dag, pair))

@@ -35,7 +35,7 @@ static bool is_level(const struct col *col)
 {
     while (col && is_output(col) && keeps_all_rows(col->rows))
         col = only_input_of(col);
-    return col && is_call_of(col, "row_key_part");
+    return col && is_call_of(col, FUNCTION_ROW_KEY_PART);
 }
 
 /* The column whose dictionary `col` has in every partition; NULL: it makes its own. */
@@ -110,10 +110,12 @@ bool ignores_dictionaries(const struct col *col)
         return col->number == AGG_COUNT || col->number == AGG_NUNIQUE;
     if (col->kind != COL_CALL)
         return col->kind == COL_TAKE;
-    if (is_call_of(col, "eq") || is_call_of(col, "ne") || is_call_of(col, "isin"))
+    if (is_call_of(col, FUNCTION_EQ) || is_call_of(col, FUNCTION_NE) ||
+        is_call_of(col, FUNCTION_ISIN))
         return is_string_or_category(col->inputs[0]) && is_string_or_category(col->inputs[1]);
-    return col->function->joins_keys || is_null_test(col) || is_call_of(col, "words") ||
-           is_call_of(col, "missing_of") || (is_call_of(col, "astype") && col->type == DK_TEXT);
+    return col->function->joins_keys || is_null_test(col) || is_call_of(col, FUNCTION_WORDS) ||
+           is_call_of(col, FUNCTION_MISSING_OF) ||
+           (is_call_of(col, FUNCTION_ASTYPE) && col->type == DK_TEXT);
 }
 
 /* A second key may be the ones that count the rows. */

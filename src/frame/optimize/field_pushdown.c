@@ -45,7 +45,7 @@ static const struct col *step_down(const struct col *col)
 {
     if (col->kind == COL_TAKE)
         return col->a;
-    return is_call_of(col, "nested.field") ? col->inputs[0] : NULL;
+    return is_call_of(col, FUNCTION_NESTED_FIELD) ? col->inputs[0] : NULL;
 }
 
 static const struct col *bottom_of(const struct col *col)
@@ -78,9 +78,9 @@ static bool reaches_scan(struct dag *dag, const struct col *structs, uint64_t ta
 /* The call of "nested.field" if `col` has the values of a field as a column; else NULL. */
 static const struct col *field_call(struct dag *dag, const struct col *col)
 {
-    bool is_converted = is_call_of(col, "nested.to_flat");
+    bool is_converted = is_call_of(col, FUNCTION_NESTED_TO_FLAT);
     const struct col *call = is_converted ? col->inputs[0] : col;
-    if (!is_call_of(call, "nested.field"))
+    if (!is_call_of(call, FUNCTION_NESTED_FIELD))
         return NULL;
     const struct nested_type *type = nested_tree_of(dag->dk, call->inputs[0]->type);
     const struct nested_type *field = &type->children[view_int(&call->inputs[2]->literal->view, 0)];
@@ -251,7 +251,7 @@ static const struct rowset *with_fields(struct dag *dag, struct dag_node *node)
     }
     for (int32_t i = 0; i < edits->calls.count && dag->status == DK_OK; i++) {
         const struct col *col = edits->calls.items[i];
-        const struct col *call = is_call_of(col, "nested.field") ? col : col->inputs[0];
+        const struct col *call = is_call_of(col, FUNCTION_NESTED_FIELD) ? col : col->inputs[0];
         rewrite_output(dag, col, retyped(dag, new_field(dag, call, NULL), col->type));
     }
     return node->rewritten;

@@ -112,16 +112,15 @@ static void exclude_by_null_test(const struct skipping *skipping, const struct c
     struct source_statistics known;
     if (!find_statistics(skipping, call->inputs[0], &known))
         return;
-    if (is_call_of(call, "notna"))
+    if (is_call_of(call, FUNCTION_NOTNA))
         exclude_contents(skipping, &known, SOURCE_ONLY_NULLS, are_excluded);
-    else if (is_call_of(call, "isna") && !type_is_float(type_plain(call->inputs[0]->type)))
+    else if (is_call_of(call, FUNCTION_ISNA) && !type_is_float(type_plain(call->inputs[0]->type)))
         exclude_contents(skipping, &known, SOURCE_NO_NULLS, are_excluded);
 }
 
 static void exclude_by_comparison(const struct skipping *skipping, const struct col *call,
                                   bool *are_excluded)
 {
-    static const char *const orders[] = {"lt", "le", "ge", "gt"}; /* mirrored from the end */
     struct source_statistics known;
     bool is_mirrored = call->inputs[0]->kind == COL_LITERAL, drops_nulls = true;
     const struct col *literal = call->inputs[!is_mirrored];
@@ -129,16 +128,15 @@ static void exclude_by_comparison(const struct skipping *skipping, const struct 
         !find_statistics(skipping, call->inputs[is_mirrored], &known))
         return;
     const struct view *value = &literal->literal->view;
-    size_t order = 0;
-    while (order < 4 && !is_call_of(call, orders[is_mirrored ? 3 - order : order]))
-        order++;
-    if (is_call_of(call, "isin") && !is_mirrored)
+    const struct column_function *function = call->function;
+    bool is_less = (function->id == FUNCTION_LT || function->id == FUNCTION_LE) != is_mirrored;
+    if (is_call_of(call, FUNCTION_ISIN) && !is_mirrored)
         exclude_nonmembers(skipping, &known, value, are_excluded);
-    else if (is_call_of(call, "eq") && value->nrows == 1)
+    else if (is_call_of(call, FUNCTION_EQ) && value->nrows == 1)
         exclude_unequal(skipping, &known, value, are_excluded);
-    else if (order < 4 && value->nrows == 1)
-        exclude_bounds(skipping, order < 2 ? known.min : known.max, orders[order], value,
-                       are_excluded);
+    else if (function_compares_order(function) && value->nrows == 1)
+        exclude_bounds(skipping, is_less ? known.min : known.max,
+                       is_mirrored ? function->mirrored : function->name, value, are_excluded);
     else
         drops_nulls = false;
     if (drops_nulls)
@@ -162,8 +160,8 @@ static void exclude_by_either(struct skipping *skipping, const struct col *const
 /* Marks the partitions in which `mask` is true in no row. */
 static void exclude_by(struct skipping *skipping, const struct col *mask, bool *are_excluded)
 {
-    const struct col *const *both = predicate_operands(mask, "and");
-    const struct col *const *either = predicate_operands(mask, "or");
+    const struct col *const *both = predicate_operands(mask, FUNCTION_AND);
+    const struct col *const *either = predicate_operands(mask, FUNCTION_OR);
     if (++skipping->npredicates > PREDICATES_MAX ||
         exclude_by_keys(skipping->dag, skipping->scan, mask, are_excluded) ||
         mask->kind != COL_CALL)
@@ -173,7 +171,7 @@ static void exclude_by(struct skipping *skipping, const struct col *mask, bool *
         exclude_by(skipping, both[1], are_excluded);
     } else if (either) {
         exclude_by_either(skipping, either, are_excluded);
-    } else if (is_call_of(mask, "missing_of")) { /* which only turns some rows null */
+    } else if (is_call_of(mask, FUNCTION_MISSING_OF)) { /* which only turns some rows null */
         exclude_by(skipping, mask->inputs[0], are_excluded);
     } else if (mask->ninputs == 1) {
         exclude_by_null_test(skipping, mask, are_excluded);

@@ -85,8 +85,8 @@ static const struct col *implied_predicate(struct mapping *mapping, const struct
                                            int *nsteps)
 {
     const struct col *whole = mapping_apply(mapping, mask);
-    const struct col *const *both = predicate_operands(mask, "and");
-    const struct col *const *operands = both ? both : predicate_operands(mask, "or");
+    const struct col *const *both = predicate_operands(mask, FUNCTION_AND);
+    const struct col *const *operands = both ? both : predicate_operands(mask, FUNCTION_OR);
     if (whole || !operands || ++*nsteps > IMPLIED_STEPS_MAX)
         return whole;
     const struct col *a = implied_predicate(mapping, operands[0], nsteps);
@@ -123,7 +123,7 @@ static bool overtake_filter(struct dag *dag, struct dag_node *node, const struct
     const struct source *source = rowset_source(node->rows)->source;
     const struct col *mask = node->rows->column;
     const struct dag_node *input = dag_node_of(dag, node->rows->left);
-    if (!is_call_of(predicate, "runtime_filter") || !source || !source->type->skip ||
+    if (!is_call_of(predicate, FUNCTION_RUNTIME_FILTER) || !source || !source->type->skip ||
         input->is_pinned ||
         !(OVERTAKING_FACTOR * estimate_selectivity(dag, predicate) <
           estimate_selectivity(dag, mask)))

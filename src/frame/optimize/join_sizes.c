@@ -33,7 +33,7 @@
 static bool is_unfiltered_source(const struct rowset *rows)
 {
     for (; followed_rows(rows); rows = followed_rows(rows))
-        if (rows->kind == ROWS_FILTER && !is_call_of(rows->column, "runtime_filter"))
+        if (rows->kind == ROWS_FILTER && !is_call_of(rows->column, FUNCTION_RUNTIME_FILTER))
             return false;
     return rows->kind == ROWS_SOURCE;
 }

@@ -20,7 +20,8 @@ static const struct col *summed_column(const struct col *aggregate)
 {
     const struct col *call = aggregate->a;
     if (aggregate->number != AGG_SUM || aggregate->type != DK_INT64 ||
-        !(is_call_of(call, "add") || is_call_of(call, "sub") || is_call_of(call, "mul")))
+        !(is_call_of(call, FUNCTION_ADD) || is_call_of(call, FUNCTION_SUB) ||
+          is_call_of(call, FUNCTION_MUL)))
         return NULL;
     int32_t at = is_constant(call->inputs[0]);
     const struct col *column = call->inputs[at];
@@ -51,7 +52,7 @@ static const struct col *expand_sum(struct dag *dag, const struct col *sum)
     const struct col *call = sum->a, *inputs[] = {call->inputs[0], call->inputs[1]};
     int32_t at = is_constant(inputs[0]);
     inputs[at] = aggregate_as(dag, sum, AGG_SUM);
-    if (!is_call_of(call, "mul")) {
+    if (!is_call_of(call, FUNCTION_MUL)) {
         const struct col *factors[] = {aggregate_as(dag, sum, AGG_COUNT), inputs[1 - at]};
         inputs[1 - at] = dag_call(dag, "mul", DK_INT64, factors, 2);
     }

@@ -39,7 +39,7 @@ static bool keeps_values(const struct col *cast)
 /* The column or the index that `col` is; NULL: it is computed. */
 static const struct col *column_in(const struct col *col)
 {
-    while (is_call_of(col, "astype") && keeps_values(col))
+    while (is_call_of(col, FUNCTION_ASTYPE) && keeps_values(col))
         col = col->inputs[0];
     bool is_plain = !type_is_logical(col->type) && !type_is_foreign(col->type) &&
                     type_plain(col->type) != DK_CATEGORY;
@@ -124,15 +124,10 @@ static bool put_test(struct request *request, const char *name, const struct col
 
 static bool put_comparison(struct request *request, const struct col *call)
 {
-    static const char *const mirrored[][2] = {{"eq", "eq"}, {"ne", "ne"}, {"lt", "gt"},
-                                              {"le", "ge"}, {"gt", "lt"}, {"ge", "le"}};
-    for (size_t i = 0; i < sizeof(mirrored) / sizeof(*mirrored); i++) {
-        int is_mirrored = call->inputs[0]->kind == COL_LITERAL;
-        if (is_call_of(call, mirrored[i][0]))
-            return put_test(request, mirrored[i][is_mirrored], call->inputs[is_mirrored],
-                            call->inputs[!is_mirrored]);
-    }
-    return false;
+    bool is_mirrored = call->inputs[0]->kind == COL_LITERAL;
+    return is_comparison(call) &&
+           put_test(request, is_mirrored ? call->function->mirrored : call->function->name,
+                    call->inputs[is_mirrored], call->inputs[!is_mirrored]);
 }
 
 static void put_predicate(struct request *request, const struct col *mask, int depth);
@@ -156,13 +151,14 @@ static bool put_mask(struct request *request, const struct col *mask, int depth)
         return put_test(request, "is_true", mask, NULL);
     if (mask->kind != COL_CALL)
         return false;
-    if (strncmp(mask->function->name, "missing_", 8) == 0) /* which only makes values null */
+    if (mask->function->only_adds_nulls)
         return put_mask(request, mask->inputs[0], depth + 1);
-    if (is_call_of(mask, "and") || is_call_of(mask, "or") || is_call_of(mask, "not"))
+    if (is_call_of(mask, FUNCTION_AND) || is_call_of(mask, FUNCTION_OR) ||
+        is_call_of(mask, FUNCTION_NOT))
         return put_logic(request, mask, depth);
-    if (is_call_of(mask, "isna") || is_call_of(mask, "notna"))
+    if (is_null_test(mask))
         return put_test(request, mask->function->name, mask->inputs[0], NULL);
-    if (is_call_of(mask, "isin"))
+    if (is_call_of(mask, FUNCTION_ISIN))
         return put_test(request, "isin", mask->inputs[0], mask->inputs[1]);
     return put_comparison(request, mask);
 }

@@ -51,17 +51,14 @@ static uint64_t bit_of_side(struct padding_search *search, struct dag_node *join
 /* Whether the result is null wherever an input is. */
 static bool passes_nulls(const struct col *call)
 {
-    static const char *const names[] = {"add", "sub", "mul", "div", "neg", "abs", NULL};
     if (call->function->joins_keys)
         return !call->function->op;
-    if (is_call_of(call, "astype"))
+    if (is_call_of(call, FUNCTION_ASTYPE))
         return type_is_number(type_plain(call->type)) &&
                type_is_number(type_plain(call->inputs[0]->type));
-    for (const char *const *name = names; *name; name++) {
-        if (is_call_of(call, *name))
-            return type_is_number(type_plain(call->type));
-    }
-    return date32_of(call) || is_call_of(call, "missing_of");
+    if (call->function->is_strict)
+        return type_is_number(type_plain(call->type));
+    return date32_of(call) || is_call_of(call, FUNCTION_MISSING_OF);
 }
 
 static uint64_t nulls_of(struct padding_search *search, const struct col *col);
@@ -69,7 +66,7 @@ static uint64_t nulls_of(struct padding_search *search, const struct col *col);
 static uint64_t nulls_of_inputs(struct padding_search *search, const struct col *call)
 {
     uint64_t sides = 0;
-    for (int32_t i = is_call_of(call, "missing_of"); i < call->ninputs; i++)
+    for (int32_t i = is_call_of(call, FUNCTION_MISSING_OF); i < call->ninputs; i++)
         sides |= nulls_of(search, call->inputs[i]);
     return sides;
 }
@@ -117,8 +114,8 @@ static uint64_t nulls_of(struct padding_search *search, const struct col *col)
 /* If `mask` is not true where its first input is null, returns that input. */
 static const struct col *tested_column(const struct col *mask)
 {
-    const struct col *list = is_call_of(mask, "isin") ? mask->inputs[1] : NULL;
-    bool drops_nulls = is_call_of(mask, "notna") || is_call_of(mask, "not") ||
+    const struct col *list = is_call_of(mask, FUNCTION_ISIN) ? mask->inputs[1] : NULL;
+    bool drops_nulls = is_call_of(mask, FUNCTION_NOTNA) || is_call_of(mask, FUNCTION_NOT) ||
                        (list && list->literal && !view_count_missing(&list->literal->view));
     return drops_nulls ? mask->inputs[0] : NULL;
 }
@@ -172,15 +169,15 @@ static uint64_t rejected_by_trial(struct padding_search *search, const struct co
 /* The sides whose padded rows all fail `mask`. */
 static uint64_t rejected_by(struct padding_search *search, const struct col *mask)
 {
-    const struct col *const *both = predicate_operands(mask, "and");
-    const struct col *const *operands = both ? both : predicate_operands(mask, "or");
+    const struct col *const *both = predicate_operands(mask, FUNCTION_AND);
+    const struct col *const *operands = both ? both : predicate_operands(mask, FUNCTION_OR);
     if (++search->nsteps > STEPS_MAX)
         return 0;
     if (operands) {
         uint64_t a = rejected_by(search, operands[0]), b = rejected_by(search, operands[1]);
         return both ? a | b : a & b;
     }
-    uint64_t sides = is_comparison(mask) && !is_call_of(mask, "ne")
+    uint64_t sides = is_comparison(mask) && !is_call_of(mask, FUNCTION_NE)
                          ? nulls_of_inputs(search, mask)
                          : nulls_of(search, tested_column(mask) ? tested_column(mask) : mask);
     return sides ? sides : rejected_by_trial(search, mask);
@@ -188,7 +185,7 @@ static uint64_t rejected_by(struct padding_search *search, const struct col *mas
 
 static bool is_null_test_of(const struct col *mask, const struct col *col)
 {
-    if (is_comparison(mask) && !is_call_of(mask, "ne"))
+    if (is_comparison(mask) && !is_call_of(mask, FUNCTION_NE))
         return mask->inputs[0] == col || mask->inputs[1] == col;
     return tested_column(mask) == col;
 }

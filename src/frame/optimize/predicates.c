@@ -1,36 +1,25 @@
 #include "frame/optimize/predicates.h"
 
-#include <string.h>
-
 #include "column/nullable.h"
 #include "frame/expr/date32.h"
 #include "frame/expr/logical.h"
-#include "frame/expr/nested.h"
 #include "frame/optimize/statistics.h"
 
 /* ---- calls ---- */
 
-static bool is_listed(const char *name, const char *const *names)
+bool is_call_of(const struct col *col, enum function_id id)
 {
-    while (*names && (**names != *name || strcmp(*names, name) != 0))
-        names++;
-    return *names != NULL;
-}
-
-bool is_call_of(const struct col *col, const char *function)
-{
-    return col->kind == COL_CALL && strcmp(col->function->name, function) == 0;
+    return col->kind == COL_CALL && col->function->id == id;
 }
 
 bool is_comparison(const struct col *col)
 {
-    static const char *const names[] = {"eq", "ne", "lt", "le", "gt", "ge", NULL};
-    return col->kind == COL_CALL && is_listed(col->function->name, names);
+    return col->kind == COL_CALL && function_is_comparison(col->function);
 }
 
 bool is_null_test(const struct col *col)
 {
-    return is_call_of(col, "isna") || is_call_of(col, "notna");
+    return col->kind == COL_CALL && function_is_null_test(col->function);
 }
 
 #define SUBQUERY_STEPS_MAX 256
@@ -63,9 +52,13 @@ static bool has_temporal_values(const struct col *call)
 static bool is_widening_cast(const struct col *call)
 {
     dk_type from = type_plain(call->inputs[0]->type), to = type_plain(call->type);
+    if (is_call_of(call, FUNCTION_LOGICAL_CAST)) /* any nanoseconds are a day */
+        return to == DK_BOOL || type_is_float(to) ||
+               type_without_arrow(call->type) == BINARY_TYPE ||
+               (type_is_date32(call->type) && type_is_temporal(call->inputs[0]->type));
     if (from == DK_CATEGORY)
-        return is_call_of(call, "astype") && call->type == DK_TEXT;
-    if (!is_call_of(call, "astype") || (!type_is_number(from) && from != DK_BOOL))
+        return call->type == DK_TEXT;
+    if (!type_is_number(from) && from != DK_BOOL)
         return false;
     if (to == DK_FLOAT64 || (call->type == DK_TEXT && !type_is_carried(call->inputs[0]->type)) ||
         (from == DK_BOOL && type_is_number(to)))
@@ -87,56 +80,40 @@ static enum call_mobility mobility_of_pattern(const struct col *call)
     return pattern_is_substring(call->function, literals, call->ninputs) ? CALL_MOVES : CALL_STAYS;
 }
 
-/* NumPy's functions give NaN outside their domains, and to_numeric() can be told to. */
-static bool gives_nan_for_errors(const struct col *call)
+static enum call_mobility moves_if(bool cannot_fail)
 {
-    if (is_call_of(call, "pow"))
-        return type_is_float(type_plain(call->type));
-    if (is_call_of(call, "to_numeric"))
-        return call->type == DK_FLOAT64 && call->ninputs == 3 && call->inputs[2]->literal &&
-               view_int(&call->inputs[2]->literal->view, 0);
-    for (const struct column_function *function = number_functions; function->name; function++)
-        if (function == call->function)
-            return !has_temporal_values(call);
-    return false;
+    return cannot_fail ? CALL_MOVES : CALL_MAY_FAIL;
 }
 
-/* A function that is not listed here may fail. */
 enum call_mobility call_mobility(const struct col *call)
 {
-    /* clang-format off */
-    static const char *const total[] = {
-        "eq", "ne", "lt", "le", "gt", "ge", "isin", "isin_set", "replace", "and", "or", "xor", "not", "isna", "notna",
-        "missing_of", "missing_or", "missing_and", "row_key", "row_key_with_missing", "key_number",
-        "words", "lookup", "parse_int64", "parse_float64", "case", "try_add", "try_sub", "try_mul",
-        "try_floordiv", "try_mod", "try_pow", "try_trunc", "try_round", "try_format", "str.has_only",
-        "str.lower", "str.upper", "str.strip", "str.lstrip", "str.rstrip", "str.startswith",
-        "str.endswith", "str.len", "str.slice", "str.capitalize", "str.title", "str.swapcase",
-        "str.casefold", "str.isalnum", "str.isalpha", "str.isascii", "str.isdecimal", "str.isdigit",
-        "str.isnumeric", "str.isspace", "str.islower", "str.isupper", "str.istitle", "str.get",
-        "str.find", "str.rfind", "str.removeprefix", "str.removesuffix", "str.part", "str.rpart",
-        "str.count_parts", "str.partition", "str.rpartition", "str.pad", "str.center", "str.ljust",
-        "str.rjust", "str.zfill", "str.repeat", "str.slice_replace", "str.intersperse",
-        "str.strptime", "dt.strftime", "dt.day_name", "dt.month_name", "dt.iso_year", "dt.iso_week",
-        "dt.iso_day", "dt.days", "dt.seconds", "dt.microseconds", "dt.nanoseconds",
-        "dt.year", "dt.quarter", "dt.month", "dt.day", "dt.hour", "dt.minute", "dt.second",
-        "dt.dayofweek", "dt.weekday", "dt.dayofyear", "runtime_filter", NULL};
-    /* Timestamps and durations can overflow. */
-    static const char *const total_of_numbers[] = {
-        "add", "sub", "mul", "div", "floordiv", "mod", "neg", "where", "mask", "fillna", NULL};
-    /* clang-format on */
-    const char *name = call->function->name;
     if (type_plain(call->type) == DK_CATEGORY)
         return CALL_MAY_FAIL;
-    if (call->function->prepared && strncmp(name, "str.", 4) == 0)
+    switch (call->function->fails) {
+    case FAILS_NEVER:
+        return CALL_MOVES;
+    case FAILS_ON_TIMES:
+        return moves_if(!has_temporal_values(call));
+    case FAILS_UNLESS_FLOAT:
+        return moves_if(type_is_float(type_plain(call->type)));
+    case FAILS_UNLESS_COERCED:
+        return moves_if(call->type == DK_FLOAT64 && call->ninputs == 3 &&
+                        call->inputs[2]->literal && view_int(&call->inputs[2]->literal->view, 0));
+    case FAILS_IF_RETYPED:
+        return moves_if(call->type == call->inputs[0]->type);
+    case FAILS_IF_NARROWED:
+        return moves_if(is_widening_cast(call));
+    case FAILS_AT_FULL_PRECISION:
+        return moves_if(type_is_decimal(call->type) &&
+                        decimal_precision(call->type) < DECIMAL_DIGITS_MAX);
+    case FAILS_ON_BACKTRACKING:
         return mobility_of_pattern(call);
-    if (is_call_of(call, "clip") && call->type == call->inputs[0]->type) /* so nothing is rounded */
-        return CALL_MOVES;
-    if (is_listed(name, total) || is_widening_cast(call) || logical_call_is_total(call) ||
-        nested_call_is_total(call) || gives_nan_for_errors(call) ||
-        (is_listed(name, total_of_numbers) && !has_temporal_values(call)))
-        return CALL_MOVES;
-    return strcmp(name, "row_key_part") == 0 ? CALL_STAYS : CALL_MAY_FAIL;
+    case FAILS_ON_OTHER_ROWS:
+        return CALL_STAYS;
+    case FAILS_ON_VALUES:
+        break;
+    }
+    return CALL_MAY_FAIL;
 }
 
 bool col_is_movable(const struct col *col)
@@ -148,7 +125,7 @@ bool col_is_movable(const struct col *col)
 
 const struct col *group_key_part(const struct col *col)
 {
-    if (!is_call_of(col, "row_key_part") || col->inputs[0]->kind != COL_INDEX ||
+    if (!is_call_of(col, FUNCTION_ROW_KEY_PART) || col->inputs[0]->kind != COL_INDEX ||
         col->rows->kind != ROWS_GROUP || !col->inputs[1]->literal)
         return NULL;
     const struct col *key = col->rows->column;
@@ -167,11 +144,11 @@ static bool has_bool_in_each_row(const struct col *col)
 
 /* Of nullable masks, "missing_and" and "missing_or" only turn some false values into nulls, which
  * a filter drops as well. */
-const struct col *const *predicate_operands(const struct col *mask, const char *function)
+const struct col *const *predicate_operands(const struct col *mask, enum function_id id)
 {
-    if (is_call_of(mask, strcmp(function, "and") == 0 ? "missing_and" : "missing_or"))
+    if (is_call_of(mask, id == FUNCTION_AND ? FUNCTION_MISSING_AND : FUNCTION_MISSING_OR))
         mask = mask->inputs[0];
-    if (!is_call_of(mask, function) || !has_bool_in_each_row(mask->inputs[0]) ||
+    if (!is_call_of(mask, id) || !has_bool_in_each_row(mask->inputs[0]) ||
         !has_bool_in_each_row(mask->inputs[1]))
         return NULL;
     return mask->inputs;
@@ -210,7 +187,7 @@ static const struct col *conjuncts_without(struct dag *dag, const struct col_lis
 static const struct col *factor_or(struct dag *dag, const struct col *mask, int *nsplits,
                                    struct col_list *out)
 {
-    const struct col *const *operands = predicate_operands(mask, "or");
+    const struct col *const *operands = predicate_operands(mask, FUNCTION_OR);
     struct col_list left = {0}, right = {0}, common = {0};
     const struct dag_node *node = operands ? dag_node_of(dag, mask->rows) : NULL;
     if (!node || node->is_pinned || ++*nsplits > SPLITS_MAX)
@@ -232,7 +209,7 @@ static const struct col *factor_or(struct dag *dag, const struct col *mask, int 
 static void split_conjuncts(struct dag *dag, const struct col *mask, int *nsplits,
                             struct col_list *out)
 {
-    const struct col *const *operands = predicate_operands(mask, "and");
+    const struct col *const *operands = predicate_operands(mask, FUNCTION_AND);
     if (!operands || ++*nsplits > SPLITS_MAX) {
         dag_add_once(dag, out, factor_or(dag, mask, nsplits, out));
         return;
@@ -317,7 +294,7 @@ struct mapping mapping_through_filters(struct dag *dag, const struct rowset *fil
 /* The column that a predicate mainly tests. A runtime filter stays alone, for estimate_rows(). */
 static const struct col *subject_of(const struct col *col)
 {
-    while (col->kind == COL_CALL && !is_call_of(col, "runtime_filter"))
+    while (col->kind == COL_CALL && !is_call_of(col, FUNCTION_RUNTIME_FILTER))
         col = col->inputs[col->ninputs > 1 && !col->inputs[0]->rows];
     return col;
 }

@@ -11,7 +11,7 @@ enum call_mobility {
 };
 
 enum call_mobility call_mobility(const struct col *call);
-bool is_call_of(const struct col *col, const char *function);
+bool is_call_of(const struct col *col, enum function_id id);
 bool is_comparison(const struct col *col);
 /* "isna" or "notna". */
 bool is_null_test(const struct col *col);
@@ -23,9 +23,9 @@ bool col_is_movable(const struct col *col);
 /* If `col` is a level of the index of groups, returns that key over their input; else NULL. */
 const struct col *group_key_part(const struct col *col);
 
-/* If `mask` is true exactly where both (`function` "and") or one ("or") of two masks are, returns
- * these; else NULL. */
-const struct col *const *predicate_operands(const struct col *mask, const char *function);
+/* If `mask` is true exactly where both (FUNCTION_AND) or one (FUNCTION_OR) of two masks are,
+ * returns these; else NULL. */
+const struct col *const *predicate_operands(const struct col *mask, enum function_id id);
 /* Appends the predicates that are all true exactly where `mask` is. */
 void predicate_split(struct dag *dag, const struct col *mask, struct col_list *out);
 /* `function` is "and" or "or". */

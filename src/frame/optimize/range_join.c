@@ -43,8 +43,8 @@ static bool unite_types(struct dag *dag, const struct col *sides[2])
 
 static void add_inequality(struct dag *dag, struct dag_node *node, const struct col *predicate)
 {
-    bool is_greater = is_call_of(predicate, "gt") || is_call_of(predicate, "ge");
-    if (!is_greater && !is_call_of(predicate, "lt") && !is_call_of(predicate, "le"))
+    bool is_greater = is_call_of(predicate, FUNCTION_GT) || is_call_of(predicate, FUNCTION_GE);
+    if (!is_greater && !is_call_of(predicate, FUNCTION_LT) && !is_call_of(predicate, FUNCTION_LE))
         return;
     for (int turned = 0; turned < 2; turned++) {
         struct inequality found = {{over_side(dag, node->rows, 0, predicate->inputs[turned]),

@@ -237,9 +237,8 @@ static bool tests_for_several(const struct col *call)
 {
     if (call->ninputs != 2 || !is_nunique(call->inputs[0]) || call->inputs[1]->kind != COL_LITERAL)
         return false;
-    bool excludes_bound = is_call_of(call, "lt") || is_call_of(call, "ge");
-    if (!excludes_bound && !is_call_of(call, "gt") && !is_call_of(call, "le") &&
-        !is_call_of(call, "eq") && !is_call_of(call, "ne"))
+    bool excludes_bound = is_call_of(call, FUNCTION_LT) || is_call_of(call, FUNCTION_GE);
+    if (!is_comparison(call))
         return false;
     double bound = estimate_value(&call->inputs[1]->literal->view, 0);
     return excludes_bound ? bound <= 2 : bound < 2;

@@ -35,7 +35,7 @@ static enum truth truth_of_value(const struct view *value)
 static enum truth truth_of(struct dag *dag, const struct col *mask)
 {
     const struct view *inputs[FUNCTION_INPUTS_MAX];
-    if (!is_comparison(mask) && !is_call_of(mask, "isin") && !is_null_test(mask))
+    if (!is_comparison(mask) && !is_call_of(mask, FUNCTION_ISIN) && !is_null_test(mask))
         return truth_of_value(constant_of(mask));
     for (int32_t i = 0; i < mask->ninputs; i++) {
         inputs[i] = constant_of(mask->inputs[i]);
@@ -73,7 +73,8 @@ static bool has_input(const struct col *call, const struct col *input)
 static bool adds_nulls_to_false_rows(const struct col *mask)
 {
     const struct col *call = mask->inputs[0];
-    bool is_redundant = (is_comparison(call) && !is_call_of(call, "ne")) || is_call_of(call, "not");
+    bool is_redundant =
+        (is_comparison(call) && !is_call_of(call, FUNCTION_NE)) || is_call_of(call, FUNCTION_NOT);
     for (int32_t i = 1; is_redundant && i < mask->ninputs; i++)
         is_redundant = has_input(call, mask->inputs[i]);
     return is_redundant;
@@ -85,16 +86,16 @@ static const struct col *unwrapped(const struct col *mask)
     if (mask->kind != COL_CALL || mask->ninputs < 2 || !is_bool(mask->inputs[0]))
         return NULL;
     enum truth other = truth_of_value(mask->ninputs == 2 ? constant_of(mask->inputs[1]) : NULL);
-    bool is_same = (is_call_of(mask, "fillna") && other == TRUTH_NEVER) ||
-                   (is_call_of(mask, "eq") && other == TRUTH_ALWAYS) ||
-                   (is_call_of(mask, "missing_of") && adds_nulls_to_false_rows(mask));
+    bool is_same = (is_call_of(mask, FUNCTION_FILLNA) && other == TRUTH_NEVER) ||
+                   (is_call_of(mask, FUNCTION_EQ) && other == TRUTH_ALWAYS) ||
+                   (is_call_of(mask, FUNCTION_MISSING_OF) && adds_nulls_to_false_rows(mask));
     return is_same ? mask->inputs[0] : NULL;
 }
 
 static bool is_never_null(const struct col *mask)
 {
-    return is_comparison(mask) || is_null_test(mask) || is_call_of(mask, "and") ||
-           is_call_of(mask, "or");
+    return is_comparison(mask) || is_null_test(mask) || is_call_of(mask, FUNCTION_AND) ||
+           is_call_of(mask, FUNCTION_OR);
 }
 
 static const struct col *negation_of(struct dag *dag, const struct col *mask)
@@ -106,8 +107,8 @@ static const struct col *negation_of(struct dag *dag, const struct col *mask)
  * three-valued logic of "missing_and" and "missing_or", and for operands without nulls. */
 static const struct col *negated_operands(struct dag *dag, const struct col *mask)
 {
-    const struct col *const *both = predicate_operands(mask, "and");
-    const struct col *const *operands = both ? both : predicate_operands(mask, "or");
+    const struct col *const *both = predicate_operands(mask, FUNCTION_AND);
+    const struct col *const *operands = both ? both : predicate_operands(mask, FUNCTION_OR);
     if (!operands)
         return NULL;
     bool is_three_valued = mask->inputs != operands;
@@ -123,8 +124,9 @@ static const struct col *negated_operands(struct dag *dag, const struct col *mas
 static const struct col *without_negation(struct dag *dag, const struct col *mask)
 {
     if (is_null_test(mask))
-        return dag_call(dag, is_call_of(mask, "isna") ? "notna" : "isna", DK_BOOL, mask->inputs, 1);
-    return is_call_of(mask, "not") ? mask->inputs[0] : negated_operands(dag, mask);
+        return dag_call(dag, is_call_of(mask, FUNCTION_ISNA) ? "notna" : "isna", DK_BOOL,
+                        mask->inputs, 1);
+    return is_call_of(mask, FUNCTION_NOT) ? mask->inputs[0] : negated_operands(dag, mask);
 }
 
 static const struct col *simplify(struct dag *dag, const struct col *mask, int *nsteps);
@@ -133,7 +135,7 @@ static const struct col *simplify_operands(struct dag *dag, const struct col *ma
                                            int *nsteps)
 {
     const char *function = is_and ? "and" : "or";
-    const struct col *const *old = predicate_operands(mask, function);
+    const struct col *const *old = predicate_operands(mask, is_and ? FUNCTION_AND : FUNCTION_OR);
     const struct col *operands[] = {simplify(dag, old[0], nsteps), simplify(dag, old[1], nsteps)};
     for (int i = 0; i < 2 && dag->status == DK_OK; i++) {
         enum truth truth = truth_of(dag, operands[i]);
@@ -152,13 +154,14 @@ static const struct col *simplify(struct dag *dag, const struct col *mask, int *
     if (dag->status != DK_OK || ++*nsteps > STEPS_MAX)
         return mask;
     const struct col *simpler = unwrapped(mask);
-    if (is_call_of(mask, "not") && is_bool(mask->inputs[0]))
+    if (is_call_of(mask, FUNCTION_NOT) && is_bool(mask->inputs[0]))
         simpler = without_negation(dag, mask->inputs[0]);
     if (simpler)
         return simplify(dag, simpler, nsteps);
-    bool is_and = predicate_operands(mask, "and");
-    return is_and || predicate_operands(mask, "or") ? simplify_operands(dag, mask, is_and, nsteps)
-                                                    : mask;
+    bool is_and = predicate_operands(mask, FUNCTION_AND);
+    return is_and || predicate_operands(mask, FUNCTION_OR)
+               ? simplify_operands(dag, mask, is_and, nsteps)
+               : mask;
 }
 
 /* A simpler mask may let a reader skip rows, and with them the error of a call. */

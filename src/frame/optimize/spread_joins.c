@@ -51,7 +51,8 @@ int32_t count_kept_pieces(struct dag *dag, int32_t ntasks, int32_t npartitions)
 bool returns_to_order(const struct rowset *joined)
 {
     const struct dk_expression *probe = joined->regroup->inputs[join_of(joined->regroup).probe];
-    return is_call_of(probe->columns[probe->ncolumns - 1], "row_position");
+    const struct col *last = probe->columns[probe->ncolumns - 1];
+    return last->kind == COL_CALL && last->function->gives_positions;
 }
 
 /* Enough, should each row of both sides be in the result. */

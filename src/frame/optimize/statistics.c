@@ -105,7 +105,7 @@ static struct column_statistics statistics_of_call(struct dag *dag, const struct
     const struct col *part = group_key_part(call);
     if (date32_of(call))
         return statistics_of_dates(dag, call);
-    if (part || is_call_of(call, "astype"))
+    if (part || is_call_of(call, FUNCTION_ASTYPE))
         return estimate_column(dag, part ? part : call->inputs[0]);
     struct column_statistics found = {NAN, NAN, 1, 1};
     for (int32_t i = 0; i < call->ninputs; i++) {
@@ -254,8 +254,8 @@ static double selectivity_of_values(struct dag *dag, const struct col *col, doub
 /* The column that a comparison with a literal bounds from below or above; NULL: it is none. */
 static const struct col *bounded_column(const struct col *mask, bool *is_lower)
 {
-    bool is_greater = is_call_of(mask, "gt") || is_call_of(mask, "ge");
-    if (!is_greater && !is_call_of(mask, "lt") && !is_call_of(mask, "le"))
+    bool is_greater = is_call_of(mask, FUNCTION_GT) || is_call_of(mask, FUNCTION_GE);
+    if (!is_greater && !is_call_of(mask, FUNCTION_LT) && !is_call_of(mask, FUNCTION_LE))
         return NULL;
     bool is_turned = mask->inputs[0]->kind == COL_LITERAL;
     *is_lower = is_greater != is_turned;
@@ -298,24 +298,24 @@ static bool is_same_in_all_rows(const struct col *col)
 static double selectivity_of_call(struct dag *dag, const struct col *mask, int levels)
 {
     const struct col *const *inputs = mask->inputs;
-    bool is_ne = is_call_of(mask, "ne");
-    if (is_call_of(mask, "not"))
+    bool is_ne = is_call_of(mask, FUNCTION_NE);
+    if (is_call_of(mask, FUNCTION_NOT))
         return 1 - find_selectivity(dag, inputs[0], levels);
     if (is_comparison(mask) && is_same_in_all_rows(inputs[0]) && is_same_in_all_rows(inputs[1]))
         return 1;
-    if (is_call_of(mask, "missing_of"))
+    if (is_call_of(mask, FUNCTION_MISSING_OF))
         return find_selectivity(dag, inputs[0], levels);
-    if (is_call_of(mask, "isin") && inputs[1]->literal)
+    if (is_call_of(mask, FUNCTION_ISIN) && inputs[1]->literal)
         return selectivity_of_values(dag, inputs[0], (double)inputs[1]->literal->view.nrows);
-    if (is_ne || is_call_of(mask, "eq")) {
+    if (is_ne || is_call_of(mask, FUNCTION_EQ)) {
         double equal = selectivity_of_values(dag, inputs[!inputs[0]->rows], 1);
         return is_ne ? 1 - equal : equal;
     }
-    if (is_call_of(mask, "runtime_filter") && inputs[1]->a &&
+    if (is_call_of(mask, FUNCTION_RUNTIME_FILTER) && inputs[1]->a &&
         operator_kind_of(inputs[1]->a->rows) == OPERATOR_KEY_FILTER)
         return estimate_matching(dag, inputs[1]->a->rows->regroup->inputs[0]->columns[0],
                                  inputs[0]);
-    if (is_call_of(mask, "notna"))
+    if (is_call_of(mask, FUNCTION_NOTNA))
         return 1 - EQUALITY_SELECTIVITY;
     double bound = selectivity_of_bound(dag, mask);
     if (!isnan(bound))
@@ -325,8 +325,8 @@ static double selectivity_of_call(struct dag *dag, const struct col *mask, int l
 
 static double find_selectivity(struct dag *dag, const struct col *mask, int levels)
 {
-    const struct col *const *both = predicate_operands(mask, "and");
-    const struct col *const *either = predicate_operands(mask, "or");
+    const struct col *const *both = predicate_operands(mask, FUNCTION_AND);
+    const struct col *const *either = predicate_operands(mask, FUNCTION_OR);
     double found = sample_selectivity(dag, mask);
     if (!isnan(found))
         return found;
@@ -433,7 +433,7 @@ static double find_rows(struct dag *dag, const struct rowset *rows)
     case ROWS_SOURCE:
         return rows->nrows ? (double)rows->nrows : NAN;
     case ROWS_FILTER:
-        return estimate_rows(dag, rows->left) * (is_call_of(rows->column, "runtime_filter")
+        return estimate_rows(dag, rows->left) * (is_call_of(rows->column, FUNCTION_RUNTIME_FILTER)
                                                      ? 1
                                                      : estimate_selectivity(dag, rows->column));
     case ROWS_GROUP:

@@ -60,7 +60,7 @@ static bool cover_distinct(const struct regroup *distinct, const struct col_list
 static const struct col *key_in_input(struct dag *dag, const struct col *col, int32_t input)
 {
     const struct regroup *regroup = col->rows->regroup;
-    if (is_call_of(col, "row_key_part")) {
+    if (is_call_of(col, FUNCTION_ROW_KEY_PART)) {
         const struct col *inputs[FUNCTION_INPUTS_MAX] = {NULL};
         struct col part = *col;
         for (int32_t i = 0; i < col->ninputs; i++)

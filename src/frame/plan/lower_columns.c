@@ -1,5 +1,4 @@
 /* Compiling column expressions to the steps of a pass. Each expression is computed once a pass. */
-#include <string.h>
 
 #include "column/nullable.h"
 #include "frame/ops/join/join.h"
@@ -165,7 +164,7 @@ static dk_status join_key_columns(struct lowering *lowering, int32_t pass, const
 /* The number of the key column that `col` would unpack; -1: it is something else. */
 static int32_t unpacked_key_column(const struct col *col)
 {
-    if (col->kind != COL_CALL || strcmp(col->function->name, "row_key_part") != 0 ||
+    if (col->kind != COL_CALL || col->function->id != FUNCTION_ROW_KEY_PART ||
         !is_index_of_key_columns(col->inputs[0]) || !col->inputs[1]->literal)
         return -1;
     const struct col *key = rowset_source(col->rows)->column;

@@ -18,8 +18,7 @@ static bool is_right(enum join_how how)
 static bool are_composite(const struct col *left, const struct col *right)
 {
     if (left->kind != COL_CALL || left->function != right->function || left->ninputs < 2 ||
-        left->ninputs != right->ninputs ||
-        strcmp(left->function->name, "row_key_with_missing") != 0)
+        left->ninputs != right->ninputs || !left->function->joins_keys || !left->function->op)
         return false;
     for (int32_t i = 0; i < left->ninputs; i++) {
         const struct col *a = left->inputs[i], *b = right->inputs[i];
