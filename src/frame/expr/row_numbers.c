@@ -9,6 +9,7 @@
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/partitions.h"
 #include "frame/optimize/dag.h"
+#include "frame/optimize/node_map.h"
 #include "frame/optimize/required.h"
 #include "frame/persisted.h"
 #include "io/table.h"
@@ -168,13 +169,10 @@ bool index_only_counts_rows(dk_frame frame)
 
 /* ---- indexes that counted the rows before these were filtered or moved ---- */
 
-/* Concatenations share their inputs, and are walked here as trees. */
-#define VISITS_MAX (1 << 20)
-
 struct position_search {
     struct memory *memory;
     bool reads_rows;
-    int32_t nvisits;
+    struct node_map positional; /* concatenations, which may be reached in many ways */
 };
 
 static bool source_is_positional(const struct position_search *search, const struct source *source)
@@ -191,7 +189,7 @@ static bool source_is_positional(const struct position_search *search, const str
 
 static bool rowset_is_positional(struct position_search *search, const struct rowset *rows)
 {
-    if (rows->index_fields.name || rows->index_type != DK_INT64 || ++search->nvisits > VISITS_MAX)
+    if (rows->index_fields.name || rows->index_type != DK_INT64)
         return false;
     if (rows->numbered || (rows->regroup && operator_numbers_rows(rows)))
         return true;
@@ -203,23 +201,32 @@ static bool rowset_is_positional(struct position_search *search, const struct ro
         return rowset_is_positional(search, rows->left);
     if (rows->regroup->operator->sets_index)
         return false;
+    if (node_map_get(&search->positional, rows, 0))
+        return true;
     int32_t ninputs = operator_kind_of(rows) == OPERATOR_CONCAT ? rows->regroup->ninputs : 1;
     for (int32_t i = 0; i < ninputs; i++)
         if (!rowset_is_positional(search, rows->regroup->inputs[i]->rows))
             return false;
-    return true;
+    return ninputs == 1 || node_map_put(&search->positional, rows, 0, rows) == DK_OK;
+}
+
+static bool frame_is_positional(dk_frame frame, bool reads_rows)
+{
+    struct position_search search = {.memory = frame.dk->memory, .reads_rows = reads_rows};
+    node_map_init(&search.positional, search.memory);
+    bool is_positional = rowset_is_positional(&search, frame.expression->rows);
+    node_map_deinit(&search.positional);
+    return is_positional;
 }
 
 bool index_is_known_positional(dk_frame frame)
 {
-    struct position_search search = {.memory = frame.dk->memory};
-    return rowset_is_positional(&search, frame.expression->rows);
+    return frame_is_positional(frame, false);
 }
 
 bool dk_frame_index_is_positional(dk_frame frame)
 {
     if (frame_check(frame, NULL) != DK_OK || !frame.expression->rows)
         return false;
-    struct position_search search = {.memory = frame.dk->memory, .reads_rows = true};
-    return rowset_is_positional(&search, frame.expression->rows);
+    return frame_is_positional(frame, true);
 }
