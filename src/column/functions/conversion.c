@@ -191,19 +191,23 @@ static dk_status row_key_kernel(const struct column_function *function,
     return row_key_pack(inputs, ninputs, function->op, out, err);
 }
 
-/* Reads "int64;str", the types of the parts; 0: it is something else. */
-static int32_t read_types(const struct function_input *input, dk_type types[ROW_KEY_MAX])
+/* Counts the types in "int64;str", and stores `count` of them from `first` on; 0: it is something
+ * else. */
+static int32_t read_types(const struct function_input *input, int64_t first, int64_t count,
+                          dk_type *types)
 {
     struct word names = has_value(input) && input->type == DK_TEXT ? word_at(input->value, 0)
                                                                    : (struct word){"", 0};
     int32_t ntypes = 0;
-    for (size_t at = 0, end; at < names.nbytes && ntypes < ROW_KEY_MAX; at = end + 1) {
+    for (size_t at = 0, end; at < names.nbytes; at = end + 1) {
         for (end = at; end < names.nbytes && names.bytes[end] != ';';)
             end++;
         dk_type type = type_named(names.bytes + at, end - at);
         if (!type_is_valid(type) && !type_is_fixed16(type_plain(type)))
             return 0;
-        types[ntypes++] = type_plain(type);
+        if (ntypes >= first && ntypes - first < count)
+            types[ntypes - first] = type_plain(type);
+        ntypes++;
     }
     return ntypes;
 }
@@ -211,16 +215,14 @@ static int32_t read_types(const struct function_input *input, dk_type types[ROW_
 static dk_status row_key_part_rule(struct function_use *use, dk_error *err)
 {
     const struct function_input *inputs = use->inputs;
-    dk_type types[ROW_KEY_MAX];
-    int32_t ntypes = read_types(&inputs[2], types);
     int64_t number = -1;
     if (has_value(&inputs[1]) && inputs[1].type == DK_INT64)
         number = *(const int64_t *)inputs[1].value->data;
-    if (inputs[0].type != DK_TEXT || number < 0 || number >= ntypes)
+    if (inputs[0].type != DK_TEXT || number < 0 ||
+        number >= read_types(&inputs[2], number, 1, &use->type))
         return error_set(
             err, DK_EINVAL,
             "row_key_part takes a row key, the number of a part, and the types of all");
-    use->type = types[number];
     if (use->ninputs > 3 &&
         (use->type != DK_CATEGORY || !has_value(&inputs[3]) || inputs[3].type != DK_TEXT))
         return error_set(err, DK_EINVAL,
@@ -232,14 +234,19 @@ static dk_status row_key_part_kernel(const struct column_function *function,
                                      const struct view *const *inputs, int32_t ninputs,
                                      struct vec *out, dk_error *err)
 {
-    dk_type types[ROW_KEY_MAX];
+    size_t room = word_at(inputs[2], 0).nbytes; /* no name is empty */
+    dk_type *types = memory_alloc(out->memory, room * sizeof(*types));
+    if (!types)
+        return error_nomem(err);
     struct column *part = NULL;
     struct function_input names = {.type = DK_TEXT, .value = inputs[2]};
-    int32_t ntypes = read_types(&names, types);
+    int32_t ntypes = read_types(&names, 0, (int64_t)room, types);
     int64_t number = *(const int64_t *)inputs[1]->data;
     (void)function;
-    DK_TRY(row_key_unpack_one(out->memory, inputs[0], types, ntypes, (int32_t)number, &part, err));
-    dk_status status = DK_OK;
+    dk_status status =
+        row_key_unpack_one(out->memory, inputs[0], types, ntypes, (int32_t)number, &part, err);
+    memory_free(out->memory, types, room * sizeof(*types));
+    DK_TRY(status);
     if (ninputs > 3)
         status = level_categories_apply(out->memory, word_at(inputs[3], 0), &part, err);
     else if (part->dictionary)
@@ -378,6 +385,16 @@ const struct column_function conversion_functions[] = {
     ROW_KEY("row_key", false, "One string that sorts like all inputs; missing if one of them is."),
     ROW_KEY("row_key_with_missing", true,
             "One string that sorts like all inputs, missing ones last."),
+    {.name = "row_key_concat",
+     .id = FUNCTION_ROW_KEY_CONCAT,
+     .fails = FAILS_ON_TIMES,
+     .op = OP_ADD,
+     .help = "The row key of the columns of two row keys.",
+     .parameters = "other",
+     .least = 2,
+     .most = 2,
+     .rule = binary_rule,
+     .kernel = binary_kernel},
     {.name = "row_position",
      .help = "Integers that ascend in the order of the rows, with gaps that depend on the plan.",
      .least = 1,

@@ -325,6 +325,15 @@ static dk_frame call_with_list(const struct request *request, size_t ninputs)
     return call(&joined);
 }
 
+/* A row key is its parts one after another, so that of many columns is that of their two halves. */
+static dk_frame call_in_halves(const char *name, const dk_frame *inputs, size_t ninputs)
+{
+    size_t half = ninputs / 2;
+    const dk_frame halves[] = {call_function(name, inputs, half),
+                               call_function(name, inputs + half, ninputs - half)};
+    return call_function("row_key_concat", halves, 2);
+}
+
 dk_frame call_function(const char *name, const dk_frame *inputs, size_t ninputs)
 {
     struct request request = {.dk = inputs[0].dk, .inputs = inputs, .ninputs = (int32_t)ninputs};
@@ -336,6 +345,8 @@ dk_frame call_function(const char *name, const dk_frame *inputs, size_t ninputs)
     request.widens = strncmp(name, WIDENING_PREFIX, strlen(WIDENING_PREFIX)) == 0;
     name += request.widens ? strlen(WIDENING_PREFIX) : 0;
     dk_status status = function_get(name, &request.function, &err);
+    if (status == DK_OK && request.function->joins_keys && ninputs > (size_t)request.function->most)
+        return call_in_halves(name, inputs, ninputs);
     if (status == DK_OK)
         status = function_takes(request.function, ninputs, &err);
     if (status != DK_OK)

@@ -31,6 +31,12 @@ const struct col *origin_of_rows(const struct rowset *rows)
     return input ? input->index_origin : NULL;
 }
 
+static int64_t count_parts(const struct col *key)
+{
+    bool has_halves = key->kind == COL_CALL && key->function->id == FUNCTION_ROW_KEY_CONCAT;
+    return has_halves ? count_parts(key->inputs[0]) + count_parts(key->inputs[1]) : key->ninputs;
+}
+
 /* `column` may be a row key of several levels, of which `level` is meant. */
 static const struct col *origin_of_level(const struct col *column, int64_t level)
 {
@@ -40,6 +46,11 @@ static const struct col *origin_of_level(const struct col *column, int64_t level
         return origin_of_level(column->rows->index_origin, level);
     if (!column || column->kind != COL_CALL)
         return column;
+    if (column->function->id == FUNCTION_ROW_KEY_CONCAT) {
+        int64_t nfirst = count_parts(column->inputs[0]);
+        return level < nfirst ? origin_of_level(column->inputs[0], level)
+                              : origin_of_level(column->inputs[1], level - nfirst);
+    }
     if (column->function->joins_keys)
         return level < column->ninputs ? origin_of_level(column->inputs[level], 0) : NULL;
     if (column->function->id == FUNCTION_ROW_KEY_PART) {
@@ -55,7 +66,8 @@ static const struct col *origin_of_level(const struct col *column, int64_t level
 
 const struct col *origin_of_index(const struct col *column)
 {
-    bool is_level = column->kind == COL_CALL && !column->function->joins_keys;
+    bool is_level = column->kind == COL_CALL && (column->function->id == FUNCTION_ROW_KEY_PART ||
+                                                 column->function->id == FUNCTION_WORDS);
     const struct col *origin =
         column->kind == COL_INDEX || is_level ? origin_of_level(column, 0) : NULL;
     return origin ? origin : column;

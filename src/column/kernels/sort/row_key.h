@@ -20,7 +20,9 @@
 #include "column/column.h"
 #include "column/vec.h"
 
-#define ROW_KEY_MAX 32 /* columns */
+/* The most key columns that an operator takes separately. More come to it as one row key, so the
+ * functions here take any number. */
+#define ROW_KEY_MAX 32
 
 /* Writes the texts of the rows of `columns` into `out`, of type DK_TEXT. A row in which a part is
  * missing is missing, unless `keeps_missing`. A column of one row stands for as many as the others

@@ -79,7 +79,7 @@ static dk_status skip_part(struct key_reader *reader, dk_type type)
         reader->at++;
         return DK_OK;
     }
-    if (type_base(type) != DK_TEXT) {
+    if (type != DK_CATEGORY && type_base(type) != DK_TEXT) {
         bool is_number =
             type_is_float(type) ? key_read_float(reader, &number) : key_read_whole(reader, &whole);
         return is_number ? DK_OK : DK_EPARSE;
@@ -123,22 +123,32 @@ static dk_status read_part(struct key_reader *reader, struct vec *out, int64_t r
     return DK_OK;
 }
 
-/* `only` is the one part that is wanted; -1: all are. The parts after it are checked in the first
- * row. */
-static dk_status read_rows(const struct view *keys, struct vec *parts, int32_t nparts, int32_t only)
+/* The parts from `first` to before `end` are wanted, and `parts` has a vec for each of these. */
+struct unpacking {
+    const dk_type *types;
+    int32_t ntypes;
+    int32_t first;
+    int32_t end;
+    struct vec *parts;
+};
+
+/* The parts after the wanted ones are checked in the first row. */
+static dk_status read_rows(const struct view *keys, struct unpacking how)
 {
-    unsigned char missing[ROW_KEY_MAX];
-    memset(missing, KEY_MISSING, sizeof missing);
+    static const unsigned char missing[] = {KEY_MISSING};
+    const unsigned char *pool = keys->data;
     for (int64_t row = 0; row < keys->nrows; row++) {
-        const unsigned char *pool = keys->data;
+        bool is_null = view_is_null(keys, row);
         struct key_reader reader = {pool + keys->offsets[row], pool + keys->offsets[row + 1]};
-        if (view_is_null(keys, row))
-            reader = (struct key_reader){missing, missing + nparts};
-        int32_t nread = only < 0 || !row ? nparts : only + 1;
-        for (int32_t k = 0; k < nparts && k < nread; k++)
-            DK_TRY(only < 0 || k == only ? read_part(&reader, &parts[k], row)
-                                         : skip_part(&reader, parts[k].type));
-        if (nread == nparts && reader.at != reader.end)
+        int32_t nread = row ? how.end : how.ntypes;
+        for (int32_t k = 0; k < nread; k++) {
+            if (is_null)
+                reader = (struct key_reader){missing, missing + 1};
+            DK_TRY(k >= how.first && k < how.end
+                       ? read_part(&reader, &how.parts[k - how.first], row)
+                       : skip_part(&reader, how.types[k]));
+        }
+        if (nread == how.ntypes && reader.at != reader.end)
             return DK_EPARSE;
     }
     return DK_OK;
@@ -158,50 +168,57 @@ static dk_status freeze_part(struct vec *part, dk_type type, struct column **out
     return status;
 }
 
-static dk_status fill_parts(const struct view *keys, const dk_type *types, int32_t ntypes,
-                            int32_t only, struct vec *parts, struct column **out)
+static dk_status fill_parts(const struct view *keys, struct unpacking how, struct column **out)
 {
-    int32_t from = only < 0 ? 0 : only, to = only < 0 ? ntypes : only + 1;
-    for (int32_t k = from; k < to; k++)
-        DK_TRY(vec_reset(&parts[k], keys->nrows));
-    DK_TRY(read_rows(keys, parts, ntypes, only));
-    for (int32_t k = from; k < to; k++)
-        DK_TRY(freeze_part(&parts[k], types[k], &out[k]));
+    for (int32_t k = 0; k < how.end - how.first; k++)
+        DK_TRY(vec_reset(&how.parts[k], keys->nrows));
+    DK_TRY(read_rows(keys, how));
+    for (int32_t k = 0; k < how.end - how.first; k++)
+        DK_TRY(freeze_part(&how.parts[k], how.types[how.first + k], &out[k]));
     return DK_OK;
 }
 
-static dk_status unpack(struct memory *memory, const struct view *keys, const dk_type *types,
-                        int32_t ntypes, int32_t only, struct column **out, dk_error *err)
+static dk_status unpack(struct memory *memory, const struct view *keys, struct unpacking how,
+                        struct column **out, dk_error *err)
 {
-    struct vec parts[ROW_KEY_MAX];
-    for (int32_t k = 0; k < ntypes; k++) {
-        vec_init(&parts[k], memory, types[k] == DK_CATEGORY ? DK_TEXT : types[k]);
-        out[k] = NULL;
+    for (int32_t k = 0; k < how.end - how.first; k++) {
+        dk_type type = how.types[how.first + k];
+        vec_init(&how.parts[k], memory, type == DK_CATEGORY ? DK_TEXT : type);
     }
-    dk_status status = fill_parts(keys, types, ntypes, only, parts, out);
-    for (int32_t k = 0; k < ntypes; k++) {
-        vec_deinit(&parts[k]);
+    dk_status status = fill_parts(keys, how, out);
+    for (int32_t k = 0; k < how.end - how.first; k++) {
+        vec_deinit(&how.parts[k]);
         if (status != DK_OK) {
             column_unref(out[k]);
             out[k] = NULL;
         }
     }
     if (status == DK_EPARSE)
-        return error_set(err, status, "the values are not encoded keys of %d columns", (int)ntypes);
+        return error_set(err, status, "the values are not encoded keys of %d columns",
+                         (int)how.ntypes);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 dk_status row_key_unpack(struct memory *memory, const struct view *keys, const dk_type *types,
                          int32_t ntypes, struct column **out, dk_error *err)
 {
-    return unpack(memory, keys, types, ntypes, -1, out, err);
+    size_t nbytes = (size_t)ntypes * sizeof(struct vec);
+    struct vec *parts = memory_alloc(memory, nbytes);
+    for (int32_t k = 0; k < ntypes; k++)
+        out[k] = NULL;
+    if (!parts)
+        return error_nomem(err);
+    dk_status status =
+        unpack(memory, keys, (struct unpacking){types, ntypes, 0, ntypes, parts}, out, err);
+    memory_free(memory, parts, nbytes);
+    return status;
 }
 
 dk_status row_key_unpack_one(struct memory *memory, const struct view *keys, const dk_type *types,
                              int32_t ntypes, int32_t number, struct column **out, dk_error *err)
 {
-    struct column *parts[ROW_KEY_MAX] = {0};
-    DK_TRY(unpack(memory, keys, types, ntypes, number, parts, err));
-    *out = parts[number];
-    return DK_OK;
+    struct vec part;
+    *out = NULL;
+    return unpack(memory, keys, (struct unpacking){types, ntypes, number, number + 1, &part}, out,
+                  err);
 }

@@ -155,21 +155,18 @@ dk_frame distinct_frame(dk_frame frame, const struct col *key, dk_keep keep, boo
 
 /* ---- dk_drop_duplicates() ---- */
 
-/* The columns from `first` to before `end` as one. More than a function takes are joined in a tree,
- * since each level copies and escapes the bytes of the one below. */
-static dk_frame join_columns(dk_frame keys, int32_t first, int32_t end)
+static dk_frame join_columns(dk_frame keys)
 {
     const struct dk_expression *expression = keys.expression;
-    dk_frame parts[FUNCTION_INPUTS_MAX];
-    int32_t each = 1;
-    size_t nparts = 0;
-    if (end - first == 1)
-        return frame_series(keys.dk, expression->rows, NULL, expression->columns[first]);
-    while ((end - first - 1) / each >= FUNCTION_INPUTS_MAX)
-        each *= FUNCTION_INPUTS_MAX;
-    for (; first < end; first += each)
-        parts[nparts++] = join_columns(keys, first, end - first < each ? end : first + each);
-    return call_function("row_key_with_missing", parts, nparts);
+    size_t count = (size_t)expression->ncolumns;
+    dk_frame *parts = memory_alloc(keys.dk->memory, count * sizeof(*parts));
+    if (!parts)
+        return frame_nomem(keys.dk);
+    for (size_t i = 0; i < count; i++)
+        parts[i] = frame_series(keys.dk, expression->rows, NULL, expression->columns[i]);
+    dk_frame key = count == 1 ? parts[0] : call_function("row_key_with_missing", parts, count);
+    memory_free(keys.dk->memory, parts, count * sizeof(*parts));
+    return key;
 }
 
 dk_frame row_key(dk_frame frame, const char *what, dk_names by)
@@ -184,7 +181,7 @@ dk_frame row_key(dk_frame frame, const char *what, dk_names by)
         return keys;
     if (!keys.expression->ncolumns)
         return frame_fail(keys.dk, DK_EINVAL, "%s: there is no column to compare", what);
-    return join_columns(keys, 0, keys.expression->ncolumns);
+    return join_columns(keys);
 }
 
 dk_frame dk_drop_duplicates(dk_frame frame, dk_names by, dk_keep keep, bool ignore_index)

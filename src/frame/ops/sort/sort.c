@@ -124,9 +124,16 @@ static dk_frame sort_values(dk_frame frame, dk_names by, const dk_sort_options *
     const struct col *keys[ORDERING_MAX];
     if (frame.expression->shape == SHAPE_SERIES && !by.count)
         return sort_by(frame, frame.expression->columns, 1, false, options);
-    if (!by.count || by.count >= ORDERING_MAX)
-        return frame_fail(frame.dk, DK_EINVAL, "sort_values: `by` takes 1 to %d columns, not %zu",
-                          ORDERING_MAX - 1, by.count);
+    if (!by.count)
+        return frame_fail(frame.dk, DK_EINVAL, "sort_values: `by` needs at least one column");
+    if (by.count >= ORDERING_MAX) { /* sorting is stable, so the later keys can go first */
+        dk_sort_options later = *options;
+        dk_names rest = {.names = by.names + ORDERING_MAX - 1,
+                         .count = by.count - (ORDERING_MAX - 1)};
+        by.count -= rest.count;
+        later.descending = options->descending ? options->descending + by.count : NULL;
+        frame = sort_values(frame, rest, &later);
+    }
     for (size_t i = 0; i < by.count; i++) {
         dk_frame key = pick_column(frame, by.names[i]);
         if (key.expression->error)

@@ -1,0 +1,41 @@
+"""Operators take any number of keys."""
+import numpy as np
+import pandas as pd
+import pytest
+
+import cdask.dataframe as dd
+
+
+@pytest.fixture(scope="module", params=[33, 100, 1000])
+def wide(request):
+    """Rows that differ in one or two keys, so that early and late keys decide."""
+    count, random = request.param, np.random.default_rng(1)
+    values = np.zeros((16, count), "int64")
+    values[np.arange(16), np.linspace(0, count - 1, 16).astype(int)] = 1
+    values[:8, -2] = 2
+    kinds = [lambda v: v, lambda v: np.where(v == 1, np.nan, v), lambda v: v.astype(str)]
+    values = values[random.permutation(40) % 16]
+    keys = {f"c{i}": kinds[i % 3](values[:, i]) for i in range(count)}
+    rows = pd.DataFrame({**keys, "row": np.arange(40)})
+    return dd.from_pandas(rows, npartitions=3), rows, list(keys)
+
+
+def test_sort_values(wide):
+    lazy, rows, keys = wide
+    options = {"ascending": [i % 5 < 2 for i in range(len(keys))], "na_position": "first"}
+    made, expected = lazy.sort_values(keys, **options).row, rows.sort_values(keys, **options).row.tolist()
+    assert made.compute().tolist() == expected
+    assert made.head(9, npartitions=-1).tolist() == expected[:9]
+
+
+def test_distinct_rows(wide):
+    lazy, rows, keys = wide
+    assert sorted(lazy.drop_duplicates(keys).row.compute()) == rows.drop_duplicates(keys).row.tolist()
+    assert sorted(lazy[keys].value_counts().compute()) == sorted(rows[keys].value_counts())
+
+
+def test_shuffle(wide):
+    lazy, rows, keys = wide
+    groups = rows.groupby(keys, dropna=False).ngroup()
+    parts = [part.compute() for part in lazy.shuffle(keys).row.partitions]
+    assert sum(map(len, parts)) == 40 and sum(groups[part].nunique() for part in parts) == 16
