@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "base/error.h"
+#include "column/functions/overflow.h"
 #include "column/kernels/elementwise/elementwise.h"
 
 static double arithmetic_bound(int32_t op, double x, double y)
@@ -20,39 +21,13 @@ static double arithmetic_bound(int32_t op, double x, double y)
         .bound = arithmetic_bound, .rule = binary_rule, .kernel = binary_kernel                    \
     }
 
-static double approximate(const struct column_function *function, double x, double y)
-{
-    if (function->op == OP_ADD || function->op == OP_SUB)
-        return function->op == OP_ADD ? x + y : x - y;
-    return function->op == OP_MUL ? x * y : pow(x, y);
-}
-
-static double as_double(int64_t bits, bool is_unsigned)
-{
-    return is_unsigned ? (double)(uint64_t)bits : (double)bits;
-}
-
-/* binary_kernel() for +, -, * and ** of int64 or uint64. Doubles tell whether a result has wrapped
- * around: they are then far from it. */
 static dk_status checked_kernel(const struct column_function *function,
                                 const struct view *const *inputs, int32_t ninputs, struct vec *out,
                                 dk_error *err)
 {
     DK_TRY(binary_kernel(function, inputs, ninputs, out, err));
     const struct view made = vec_view(out);
-    const int64_t *a = inputs[0]->data, *b = inputs[1]->data, *results = made.data;
-    int64_t a_step = inputs[0]->nrows > 1, b_step = inputs[1]->nrows > 1;
-    bool is_unsigned = made.type == DK_UINT64;
-    for (int64_t i = 0; i < made.nrows; i++) {
-        double x = as_double(a[i * a_step], is_unsigned), y = as_double(b[i * b_step], is_unsigned);
-        if (fabs(approximate(function, x, y) - as_double(results[i], is_unsigned)) > 0x1p62 &&
-            view_is_valid(&made, i))
-            return error_set(err, DK_EOVERFLOW,
-                             "%g %s %g does not fit %s, and pandas has floats here because "
-                             "values can be missing: convert one side with astype(\"float64\")",
-                             x, function->symbol, y, dk_type_name(made.type));
-    }
-    return DK_OK;
+    return overflow_check(function, inputs, &made, err);
 }
 
 static dk_status checked_rule(struct function_use *use, dk_error *err)
@@ -94,6 +69,14 @@ const struct column_function arithmetic_functions[] = {
     CHECKED("checked_sub", "-", OP_SUB, "The difference of 64 bits; an overflow is an error."),
     CHECKED("checked_mul", "*", OP_MUL, "The product of 64 bits; an overflow is an error."),
     CHECKED("checked_pow", "**", OP_POW, "The power of 64 bits; an overflow is an error."),
+    {.name = "checked_total",
+     .help = "The integer; an error if its float `estimate` shows that it has wrapped around.",
+     .parameters = "estimate",
+     .least = 2,
+     .most = 2,
+     .nulls = NULLS_OF_FIRST,
+     .rule = overflow_total_rule,
+     .kernel = overflow_total_kernel},
     {.name = "neg",
      .id = FUNCTION_NEG,
      .fails = FAILS_ON_TIMES,

@@ -98,6 +98,12 @@ dk_status program_prepare(struct program *program, dk_error *err)
     for (size_t i = 0; i < program->steps.count; i++) {
         struct step *step = &((struct step *)program->steps.data)[i];
         const struct view *inputs[FUNCTION_INPUTS_MAX] = {0};
+        if (step->kind == STEP_CALL && step->number && !program->sightings) {
+            program->sightings =
+                arena_calloc(&program->arena, program->registers.count * sizeof(atomic_uchar));
+            if (!program->sightings)
+                return error_nomem(err);
+        }
         if (step->kind != STEP_CALL || !step->function->prepared)
             continue;
         for (int32_t k = 1; k < step->ninputs; k++)

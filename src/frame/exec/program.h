@@ -22,7 +22,7 @@ enum step_kind {
     STEP_NUMBER, /* the rows of its domain in the partition, counted from 0 */
     STEP_LITERAL,
     STEP_SCALAR,  /* the value in column 0 of scalar table `number` */
-    STEP_CALL,    /* `function` of the inputs */
+    STEP_CALL,    /* `function` of the inputs; `number` may be CALL_IS_WATCHED */
     STEP_SELECT,  /* makes domain `domain` from the mask that is its input */
     STEP_SPREAD,  /* the one value of its input in every row */
     STEP_TAKE,    /* its input, of the parent, as domain `domain` sees it */
@@ -89,6 +89,7 @@ struct program {
     struct vector domains;       /* struct domain */
     struct vector sinks;         /* struct sink */
     struct vector registers;     /* const struct col * of each register */
+    atomic_uchar *sightings; /* of each register, in the arena: what watched calls saw (steps.c) */
     int32_t nscalars;
     int32_t njoins;
     int32_t ntasks; /* that run it; 0: it came from another process */

@@ -1,4 +1,5 @@
 /* Programs of strangers: whether a morsel can go through one without harm. */
+#include "column/functions/overflow.h"
 #include "column/table.h"
 #include "frame/exec/join_build.h"
 #include "frame/exec/program.h"
@@ -100,6 +101,7 @@ static bool call_is_sound(const struct check *check, const struct step *step)
         use.inputs[i].value = check->registers[reg].literal;
     }
     return function_resolve(&use, NULL) == DK_OK &&
+           (!step->number || overflow_is_possible(step->function, use.type)) &&
            type_plain(use.type) == type_of(check, step->out);
 }
 

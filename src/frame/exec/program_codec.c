@@ -3,6 +3,7 @@
 #include "column/table_codec.h"
 #include "column/types/index_codec.h"
 #include "frame/exec/program.h"
+#include "frame/exec/program_errors.h"
 #include "graph/value.h"
 #include "column/nullable.h"
 
@@ -39,6 +40,7 @@ static dk_status put_step(struct writer *out, const struct step *step)
     writer_u32(out, step->col ? (uint32_t)type_plain(step->col->type) : DK_TYPE_COUNT);
     if (!step->col)
         return DK_OK; /* a selection */
+    writer_text(out, column_origin_name(step->col));
     return step->kind == STEP_LITERAL ? put_literal(out, step->col->literal) : DK_OK;
 }
 
@@ -189,7 +191,9 @@ static dk_status get_col(struct reader *reader, struct step *step)
     if (!col)
         return nomem(reader);
     col->type = type;
+    col->kind = COL_SOURCE;
     step->col = col;
+    DK_TRY(get_name(reader, &col->text));
     if (!type_is_storage(type))
         return damaged(reader);
     return step->kind == STEP_LITERAL ? get_literal(reader, type, &col->literal) : DK_OK;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "column/functions/overflow.h"
 #include "column/functions/translated.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/table.h"
@@ -9,6 +10,7 @@
 #include "frame/exec/dictionary_codes.h"
 #include "frame/exec/dictionary_filter.h"
 #include "frame/exec/join_probe.h"
+#include "frame/exec/program_errors.h"
 #include "frame/exec/verify_step.h"
 #include "graph/task_parallel.h"
 
@@ -167,6 +169,11 @@ dk_status morsel_init(struct morsel *morsel, const struct program *program,
         !morsel->coded || init_codes(morsel) != DK_OK ||
         strips_find(program, input->source, &morsel->strips) != DK_OK)
         return error_nomem(err);
+    if (program->is_stand_in && program->sightings) {
+        morsel->sightings = memory_calloc(memory, nregisters(morsel) * sizeof(atomic_uchar));
+        if (!morsel->sightings)
+            return error_nomem(err);
+    }
     find_wholes(morsel);
     for (size_t i = 0; i < nregisters(morsel); i++) {
         vec_init(&morsel->vecs[i], memory, program_type(program, (int32_t)i));
@@ -205,6 +212,7 @@ void morsel_deinit(struct morsel *morsel)
     }
     join_probe_close(morsel);
     strips_free(&morsel->strips);
+    memory_free(memory, morsel->sightings, nregisters(morsel) * sizeof(atomic_uchar));
     memory_free(memory, morsel->next, morsel->program->steps.count * sizeof(*morsel->next));
     memory_free(memory, morsel->chosen, MORSEL_ROWS * sizeof(int32_t));
     memory_free(memory, morsel->selections, ndomains * sizeof(*morsel->selections));
@@ -488,6 +496,27 @@ static bool show_call(const struct morsel *morsel, const struct step *step, stru
     return step->function->window(inputs, morsel->vecs[step->out].type, view);
 }
 
+/* Fails once a watched call has seen both a null and an overflow, in any morsels. */
+static dk_status watch_call(const struct morsel *morsel, const struct step *step,
+                            const struct view *results, dk_error *err)
+{
+    enum { SAW_NULL = 1, SAW_OVERFLOW = 2 };
+    atomic_uchar *all = morsel->sightings ? morsel->sightings : morsel->program->sightings;
+    const struct view *inputs[] = {morsel_view(morsel, step->inputs[0]),
+                                   morsel_view(morsel, step->inputs[step->ninputs - 1])};
+    unsigned char before = atomic_load(&all[step->out]), seen = before;
+    if (view_count_missing(results))
+        seen |= SAW_NULL;
+    if (!(seen & SAW_OVERFLOW) && overflow_check(step->function, inputs, results, NULL) != DK_OK)
+        seen |= SAW_OVERFLOW;
+    if (seen != before)
+        seen |= atomic_fetch_or(&all[step->out], seen);
+    if (seen != (SAW_NULL | SAW_OVERFLOW))
+        return DK_OK;
+    return error_set(err, DK_EOVERFLOW, "a result of %s does not fit %s, and " OVERFLOW_ADVICE,
+                     step->function->symbol, dk_type_name(results->type));
+}
+
 static dk_status run_step(struct morsel *morsel, const struct step *step, const dk_task *task,
                           dk_error *err)
 {
@@ -546,7 +575,14 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, const 
         break;
     }
     *view = vec_view(out);
-    return status == DK_ENOMEM ? error_nomem(err) : status;
+    if (status == DK_OK && step->kind == STEP_CALL && step->number)
+        status = watch_call(morsel, step, view, err);
+    if (status == DK_ENOMEM)
+        return error_nomem(err);
+    /* The errors of a user's function stay as it raised them. */
+    if (status != DK_OK && step->kind == STEP_CALL && !function_is_call_where(step->function))
+        step_name_columns(morsel->program, step, err);
+    return status;
 }
 
 static dk_status run_timed(struct morsel *morsel, const struct step *step, const dk_task *task,

@@ -58,8 +58,9 @@ struct morsel {
     struct selection *selections;  /* one a domain */
     const struct step **next;      /* one a step: what follows it in those lists, or NULL */
     int32_t *chosen;               /* scratch: rows of a domain as rows of the morsel */
-    struct build_side *joins;      /* one a join */
-    int64_t *gathered;             /* scratch: rows of a build side; NULL without joins */
+    atomic_uchar *sightings;  /* in place of those of a program that jobs may share; else NULL */
+    struct build_side *joins; /* one a join */
+    int64_t *gathered;        /* scratch: rows of a build side; NULL without joins */
 };
 
 dk_status morsel_init(struct morsel *morsel, const struct program *program,

@@ -10,6 +10,7 @@
 #include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/unset.h"
+#include "frame/expr/widening.h"
 
 /* ---- filter ---- */
 
@@ -350,13 +351,15 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
         wanted.type = type_with_arrow(wanted.type);
     /* pandas holds these as floats, whose sum does not wrap around. */
     if (spec.agg == AGG_SUM && (wanted.a->type == DK_INT64 || wanted.a->type == DK_UINT64) &&
-        wanted.a->nulls >= NULLS_LIKELY)
-        wanted.number = AGG_CHECKED_SUM;
+        wanted.a->nulls >= NULLS_UNSEEN)
+        wanted.number = wanted.a->nulls >= NULLS_LIKELY ? AGG_CHECKED_SUM : AGG_WATCHED_SUM;
     if (spec.agg == AGG_QUANTILE && column_copy(x.dk->memory, &part, &wanted.literal, err) != DK_OK)
         return NULL;
     column = date32_intern(x.dk->expressions, &wanted);
     if (!column)
         error_nomem(err);
+    else if (spec.agg == AGG_PROD && widening_check_product(x.dk, &column, err) != DK_OK)
+        return NULL;
     return column;
 }
 

@@ -64,10 +64,11 @@ static inline bool aggregation_sorts_all(const struct aggregation *aggregation)
     return !aggregation->is_unordered && !aggregation->limit;
 }
 
-/* dk_nulls, with DK_NULLS_UNKNOWN divided in two. A greater one outweighs a lesser one. */
+/* dk_nulls, with DK_NULLS_UNKNOWN divided in three. A greater one outweighs a lesser one. */
 enum nulls {
     NULLS_NONE = -1,
     NULLS_UNKNOWN,  /* if these are integers, pandas has integers too */
+    NULLS_UNSEEN,   /* only computing shows them: beyond a sample, from a function or from // 0 */
     NULLS_POSSIBLE, /* times that may have a NaT, and their fields: floats in pandas if so */
     NULLS_LIKELY,
     NULLS_ALL
@@ -124,6 +125,9 @@ enum col_kind {
     COL_CARRIED,   /* `a`, of rows that are beside these: of the same partitions, one by one */
     COL_PROBE      /* the id of the key `inputs` in the hash table `a`; only lowering makes it */
 };
+
+/* The `number` of a COL_CALL that fails if its integers overflow and turn out to have a null. */
+#define CALL_IS_WATCHED 1
 
 struct col {
     struct node node;

@@ -48,6 +48,14 @@ static void derive_cast(struct col *cast)
     }
 }
 
+static enum nulls nulls_of_divisor(const struct col *divisor)
+{
+    if (divisor->kind != COL_LITERAL)
+        return NULLS_UNSEEN;
+    const struct view *view = &divisor->literal->view;
+    return type_is_integer(view->type) && view_int(view, 0) == 0 ? NULLS_LIKELY : NULLS_UNKNOWN;
+}
+
 static void derive_call(struct col *call)
 {
     const struct column_function *function = call->function;
@@ -62,6 +70,8 @@ static void derive_call(struct col *call)
         inherit(call, call->inputs[i], NULLS_LIKELY);
     if (rule == NULLS_WITHOUT_OTHER && call->ninputs < function->most)
         call->nulls = NULLS_LIKELY;
+    if (rule == NULLS_OF_DIVISION && type_is_integer(call->type))
+        raise_to(&call->nulls, nulls_of_divisor(last));
     bool makes_values = rule == NULLS_MAY_ARISE || rule == NULLS_OF_FIRST || rule == NULLS_OF_LAST;
     if (makes_values && !holds_times(first->type)) /* a function of times adds no NaT */
         add_unknown_values(call);
@@ -76,7 +86,7 @@ static void derive_aggregate(struct col *column)
         column->bound = INFINITY;
     if (agg == AGG_COUNT || agg == AGG_SIZE || agg == AGG_NUNIQUE)
         return;
-    if ((agg != AGG_SUM && agg != AGG_CHECKED_SUM) || !type_is_integer(type_plain(column->type)))
+    if (!agg_is_sum(agg) || !type_is_integer(type_plain(column->type)))
         column->nulls = NULLS_UNKNOWN;
     inherit(column, column->a, NULLS_LIKELY);
 }
@@ -120,7 +130,7 @@ static void derive_output(struct col *column, const struct regroup *regroup)
 void nulls_derive_arguments(struct rowset *rows)
 {
     for (int type = 0; type < DK_TYPE_COUNT; type++)
-        rows->argument_nulls[type] = NULLS_UNKNOWN;
+        rows->argument_nulls[type] = rows->call ? NULLS_UNSEEN : NULLS_UNKNOWN;
     for (size_t i = 0; rows->call && i < rows->call->nlazy; i++) {
         for (int32_t k = 0; k < rows->call->lazy[i]->ncolumns; k++) {
             const struct col *column = rows->call->lazy[i]->columns[k];
@@ -185,7 +195,7 @@ void nulls_of_source(struct col *column, const struct col *persisted)
              source->type->has_sampled_nulls(source, column->number))
         column->nulls = NULLS_LIKELY;
     else
-        add_unknown_values(column);
+        column->nulls = holds_times(column->type) ? NULLS_POSSIBLE : NULLS_UNSEEN;
     if (persisted && type_is_integer(column->type) && persisted->nulls >= NULLS_POSSIBLE)
         inherit(column, persisted, NULLS_LIKELY);
 }

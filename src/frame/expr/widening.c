@@ -1,30 +1,13 @@
 #include "frame/expr/widening.h"
 
 #include <math.h>
-#include <string.h>
 
+#include "column/functions/overflow.h"
 #include "column/nullable.h"
+#include "frame/expr/build.h"
 #include "frame/expr/operate.h"
-
-struct widened {
-    const char *name;
-    const char *checked; /* the function that fails on overflow; NULL: none is needed */
-    bool is_signed;      /* its results are often negative, so uint64 becomes int64 too */
-};
-
-static const struct widened *find_widened(const struct column_function *function)
-{
-    static const struct widened all[] = {
-        {"add", "checked_add", false}, {"sub", "checked_sub", true}, {"mul", "checked_mul", false},
-        {"pow", "checked_pow", false}, {"floordiv", NULL, false},    {"mod", NULL, false},
-        {"neg", NULL, true},           {"abs", NULL, false},
-    };
-    for (size_t i = 0; i < sizeof(all) / sizeof(all[0]); i++) {
-        if (strcmp(all[i].name, function->name) == 0)
-            return &all[i];
-    }
-    return NULL;
-}
+#include "frame/expr/unheld.h"
+#include "frame/expr/unset.h"
 
 /* pandas' nullable integers wrap around in pandas too. */
 static bool is_plain_integer(dk_type type)
@@ -33,7 +16,7 @@ static bool is_plain_integer(dk_type type)
 }
 
 /* The operands of a checked function have the type of its result. */
-static dk_status call_checked(dk_context *dk, const struct widened *widened,
+static dk_status call_checked(dk_context *dk, const struct column_function *function,
                               const struct col *inputs[2], const struct col **out, dk_error *err)
 {
     dk_type type = (*out)->type;
@@ -43,20 +26,34 @@ static dk_status call_checked(dk_context *dk, const struct widened *widened,
         if (inputs[i]->type != type)
             DK_TRY(column_cast(dk, type, &inputs[i], err));
     }
-    return column_call(dk, function_find(widened->checked), inputs, 2, out, err);
+    return column_call(dk, function_find(function->checked), inputs, 2, out, err);
+}
+
+static dk_status watch_call(dk_context *dk, const struct col **call, dk_error *err)
+{
+    struct col watched = **call;
+    if (watched.kind != COL_CALL || watched.nulls < NULLS_UNSEEN ||
+        !is_plain_integer(watched.type) || !overflow_is_possible(watched.function, watched.type))
+        return DK_OK;
+    if (!type_is_unsigned(watched.type) &&
+        watched.bound < ldexp(1, 8 * (int)type_nbytes(watched.type) - 1))
+        return DK_OK;
+    watched.node = (struct node){0};
+    watched.number = CALL_IS_WATCHED;
+    *call = col_intern(dk->expressions, &watched);
+    return *call ? DK_OK : error_nomem(err);
 }
 
 dk_status widening_call(dk_context *dk, const struct column_function *function,
                         const struct col *const *inputs, int32_t ninputs, const struct col **out,
                         dk_error *err)
 {
-    const struct widened *widened = find_widened(function);
     const struct col *met[FUNCTION_INPUTS_MAX];
     bool needs_check = false;
-    if (!widened)
+    if (function->widens == WIDENS_NOTHING)
         return column_call(dk, function, inputs, ninputs, out, err);
     DK_TRY(columns_meet(dk, function, inputs, ninputs, met, err));
-    double bound = widened->checked
+    double bound = function->checked
                        ? function->bound(function->op, met[0]->bound, met[ninputs - 1]->bound)
                        : 0;
     for (int32_t i = 0; i < ninputs; i++) {
@@ -67,9 +64,33 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
         needs_check |= is_likely || (bound >= 0x1p63 && isfinite(bound));
         if (!is_likely && (met[i]->type != DK_INT32 || bound <= INT32_MAX))
             continue;
-        if (met[i]->type != DK_INT64 && (met[i]->type != DK_UINT64 || widened->is_signed))
+        if (met[i]->type != DK_INT64 &&
+            (met[i]->type != DK_UINT64 || function->widens == WIDENS_UNSIGNED))
             DK_TRY(column_cast(dk, DK_INT64, &met[i], err));
     }
     DK_TRY(column_call(dk, function, met, ninputs, out, err));
-    return needs_check && widened->checked ? call_checked(dk, widened, met, out, err) : DK_OK;
+    return needs_check && function->checked ? call_checked(dk, function, met, out, err)
+                                            : watch_call(dk, out, err);
+}
+
+dk_status widening_check_product(dk_context *dk, const struct col **product, dk_error *err)
+{
+    struct col estimate = **product;
+    const struct col *factors = estimate.a;
+    if (!is_plain_integer(factors->type) || factors->nulls < NULLS_UNSEEN)
+        return DK_OK;
+    estimate.node = (struct node){0};
+    estimate.type = DK_FLOAT64;
+    DK_TRY(column_cast(dk, DK_FLOAT64, &estimate.a, err));
+    const struct col *inputs[] = {*product, col_intern(dk->expressions, &estimate)};
+    if (!inputs[1])
+        return error_nomem(err);
+    if (factors->nulls < NULLS_LIKELY) {
+        dk_frame series = frame_series(dk, factors->rows, NULL, factors);
+        dk_frame has_nulls = unheld(dk_max(call_function("isna", &series, 1)));
+        DK_TRY(frame_check(has_nulls, err));
+        const struct col *choice[] = {inputs[1], has_nulls.expression->columns[0]};
+        DK_TRY(column_call(dk, function_find("where"), choice, 2, &inputs[1], err));
+    }
+    return column_call(dk, function_find("checked_total"), inputs, 2, product, err);
 }

@@ -128,6 +128,7 @@ static bool can_be_combined(const struct col *aggregate)
         type_plain(aggregate->a->type) == DK_CATEGORY)
         return false;
     return aggregate->number == AGG_MIN || aggregate->number == AGG_MAX ||
+           aggregate->number == AGG_WATCHED_SUM ||
            (aggregate->number == AGG_SUM && type_is_integer(type_plain(aggregate->type)));
 }
 

@@ -106,6 +106,7 @@ static unsigned required_by_aggregate(enum agg agg)
     case AGG_SUM:
     case AGG_DECIMAL_SUM:
     case AGG_CHECKED_SUM:
+    case AGG_WATCHED_SUM:
     case AGG_MIN:
     case AGG_MAX:
     case AGG_MEAN:

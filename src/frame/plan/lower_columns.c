@@ -295,7 +295,8 @@ static dk_status spread(struct lowering *lowering, int32_t pass, const struct co
 
 static dk_status call(struct lowering *lowering, int32_t pass, const struct col *col, int32_t *reg)
 {
-    struct step step = {.kind = STEP_CALL, .col = col, .function = col->function};
+    struct step step = {
+        .kind = STEP_CALL, .col = col, .function = col->function, .number = col->number};
     if (col->rows)
         DK_TRY(lower_domain(lowering, pass, col->rows, &step.domain));
     if (col->rows && col->function->gives_positions) {

@@ -100,14 +100,34 @@ def as_floats(lazy: Any) -> Any:
     return with_gaps_as(lazy, INTEGERS, _abi.DK_FLOAT64)
 
 
-def checked_totals(totals: Any, terms: Any) -> Any:
-    """The cumulative sums of `terms`, which fail where 64-bit integers with gaps have wrapped around. Subtracting the last term
-    from such a sum overflows, too."""
-    def of_column(total: Any, term: Any) -> Any:
-        return total._like(called("checked_add", total._like(called("checked_sub", total, term)), term))
+def may_get_gaps(column: Any) -> bool:
+    """Whether only computing shows if its integers have missing values. Operators watch such a column for overflows."""
+    plain, watched = (column._like(called(name, column, column)) for name in ("mul", "widened.mul"))
+    return bool(plain._frame.expression != watched._frame.expression)
 
-    places = [i for i, kind in enumerate(kinds_of(terms)) if kind in INTEGERS - NARROW and has_gaps(terms, i)]
-    if not places or totals.ndim == 1:
-        return of_column(totals, terms) if places else totals
-    names = [terms._names()[i] for i in places]
-    return totals._assigned({name: of_column(totals[name], terms[name]) for name in names})
+
+def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = None) -> Any:
+    """`totals`, the result of the cumulative method `name` of `terms`, which fail where integers with gaps have wrapped around.
+    They are accumulated within `groups`, if given."""
+    kinds = {"cumsum": INTEGERS - NARROW, "cumprod": INTEGERS}.get(name, frozenset())
+    names = [key for i, (key, kind) in enumerate(zip(terms._names(), kinds_of(terms), strict=True))
+             if kind in kinds and _abi.dk_frame_column_nulls(terms._frame, i) != _abi.DK_NULLS_NONE]
+    if names and totals.ndim == 2:
+        return totals._assigned({key: checked_totals(totals[key], terms[key], name, groups) for key in names})
+    if not names or not (has_gaps(terms) or may_get_gaps(terms)):
+        return totals
+    if name == "cumsum":  # subtracting the last term from a sum that has wrapped around overflows, too
+        prefix = "checked_" if has_gaps(terms) else "widened."
+        return totals._like(called(f"{prefix}add", totals._like(called(f"{prefix}sub", totals, terms)), terms))
+    factors = terms.astype("float64")
+    grouped = factors if groups is None else groups._of(factors)
+    estimates = factors._like(_abi.dk_cumprod(grouped._frame))
+    if not has_gaps(terms):
+        estimates = estimates._like(called("where", estimates, terms.isna().max()))
+    return totals._like(called("checked_total", totals, estimates))
+
+
+def places_with_gaps(thing: Any) -> list[int]:
+    """The positions of an operand's integer columns with gaps."""
+    kinds = kinds_of(thing) if isinstance(thing, (FrameBase, SeriesBase)) else []
+    return [i for i, kind in enumerate(kinds) if kind in INTEGERS and has_gaps(thing, i)]

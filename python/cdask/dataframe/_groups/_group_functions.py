@@ -117,7 +117,7 @@ def by_row_method(name: str) -> Callable:
         made = accumulated(self, name, args, options) if args or options else of_columns(self, function, Bound(name))
         if made is None:
             return changed(self, name, args, options)
-        return checked_totals(made, self._own()) if name == "cumsum" else made
+        return checked_totals(made, self._own(), name, self)
 
     def filled(self: Any, limit: int | None = None) -> Any:
         check_keys(self)

@@ -16,12 +16,13 @@ from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
 from .._calls._from_memory import from_pandas
-from .._calls._gaps import as_numbers, for_arithmetic, is_placeholder
+from .._calls._gaps import as_numbers, for_arithmetic, is_placeholder, places_with_gaps
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
 from .._expression._kinds import RowBase, RowsBase, new_row
 from .._functions._dispatch import dispatch
 from .._functions._level_alignment import aligned
+from .._functions._checked_method import CheckedMethod
 from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
@@ -174,6 +175,9 @@ def matched(name, self, other, axis=None, fill_value=None):
     other = operand(other) if is_matched else other
     if name.removeprefix("r") in ("add", "sub", "mul", "pow"):
         self, other = for_arithmetic(self), for_arithmetic(other)
+        places = [places_with_gaps(self), places_with_gaps(other)]
+        if any(places):
+            return rowwise_or_aligned(CheckedMethod(name, places), self, other, **options)
     return rowwise_or_aligned(Method(None, name), self, other, **options)
 
 

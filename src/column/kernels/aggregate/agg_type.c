@@ -40,6 +40,7 @@ static bool is_possible(enum agg agg, dk_type in)
     case AGG_DECIMAL_SUM:
         return in == DK_INT64 || in == INT128_TYPE;
     case AGG_CHECKED_SUM:
+    case AGG_WATCHED_SUM:
         return in == DK_INT64 || in == DK_UINT64;
     case AGG_CONCAT:
         return in == DK_TEXT;

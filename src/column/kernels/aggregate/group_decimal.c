@@ -10,6 +10,7 @@ struct decimal_state {
     struct group_state head;
     struct group_array low;  /* of int64_t */
     struct group_array high; /* of struct upper; as far as a group has needed it */
+    bool has_nulls;          /* in any group; kept for integers only */
 };
 
 /* The multiples of 2^64, as halves because arrays are aligned for words only. */
@@ -129,26 +130,12 @@ static dk_status decimal_partial(const struct group_state *state, const struct p
     return DK_OK;
 }
 
-static dk_status write_integers(const struct decimal_state *sums, const int64_t *groups, int64_t n,
-                                struct vec *out)
-{
-    int64_t *data = out->data;
-    for (int64_t i = 0; i < n; i++) {
-        data[i] = ((const int64_t *)sums->low.data)[groups[i]];
-        /* The lowest word is signed, so a uint64 from 2^63 on has carried one. */
-        if (upper_of(sums, groups[i]) != (out->type == DK_UINT64 && data[i] < 0))
-            return DK_EOVERFLOW;
-    }
-    return DK_OK;
-}
-
 static dk_status decimal_result(const struct group_state *state, enum agg agg,
                                 const int64_t *groups, int64_t n, struct vec *out)
 {
     const struct decimal_state *sums = (const struct decimal_state *)state;
     const uint128 limit = decimal_power(DECIMAL_DIGITS_MAX);
-    if (agg == AGG_CHECKED_SUM)
-        return write_integers(sums, groups, n, out);
+    (void)agg;
     DK_TRY(vec_reset(out, 0));
     for (int64_t i = 0; i < n; i++) {
         int128 upper = upper_of(sums, groups[i]);
@@ -201,4 +188,86 @@ struct group_state *group_decimal_new(struct memory *memory, dk_type type)
         return NULL;
     sums->head = (struct group_state){&ops, memory, type};
     return &sums->head;
+}
+
+/* ---- integers ---- */
+
+static dk_status integer_begin(struct group_state *state, const struct view *values)
+{
+    ((struct decimal_state *)state)->has_nulls |= view_count_missing(values) > 0;
+    return DK_OK;
+}
+
+/* The second column has twice the multiples of 2^64, plus 1 if there were nulls. */
+static dk_status integer_partial(const struct group_state *state, const struct partial_rows *rows,
+                                 struct vec *columns)
+{
+    const struct decimal_state *sums = (const struct decimal_state *)state;
+    int64_t *low = columns[0].data;
+    int32_t *carries = columns[1].data;
+    for (int64_t i = 0; i < rows->nrows; i++) {
+        bool is_first = !rows->rounds || !rows->rounds[i];
+        low[i] = is_first ? ((const int64_t *)sums->low.data)[rows->groups[i]] : 0;
+        carries[i] =
+            (int32_t)(is_first ? 2 * upper_of(sums, rows->groups[i]) + sums->has_nulls : 0);
+    }
+    return DK_OK;
+}
+
+static dk_status integer_merge(struct group_state *state, const struct group_rows *rows,
+                               const struct view *columns)
+{
+    struct decimal_state *sums = (struct decimal_state *)state;
+    const int32_t *carries = columns[1].data;
+    uint32_t scratch[GROUP_BLOCK];
+    const uint32_t *groups = group_rows_scatter(rows, scratch);
+    for (int64_t i = 0; i < rows->nrows; i++) {
+        if (!carries[i] || groups[i] == GROUP_NONE)
+            continue;
+        sums->has_nulls |= carries[i] & 1;
+        DK_TRY(add_upper(sums, groups[i], carries[i] >> 1));
+    }
+    return add_block(sums, rows, columns[0].data);
+}
+
+static dk_status integer_result(const struct group_state *state, enum agg agg,
+                                const int64_t *groups, int64_t n, struct vec *out)
+{
+    const struct decimal_state *sums = (const struct decimal_state *)state;
+    bool must_fit = agg == AGG_CHECKED_SUM || sums->has_nulls;
+    int64_t *data = out->data;
+    for (int64_t i = 0; i < n; i++) {
+        data[i] = ((const int64_t *)sums->low.data)[groups[i]];
+        /* The lowest word is signed, so a uint64 from 2^63 on has carried one. */
+        if (must_fit && upper_of(sums, groups[i]) != (out->type == DK_UINT64 && data[i] < 0))
+            return DK_EOVERFLOW;
+    }
+    return DK_OK;
+}
+
+static dk_type integer_column_type(const struct group_state *state, int32_t i)
+{
+    (void)state;
+    return i ? DK_INT32 : DK_INT64;
+}
+
+struct group_state *group_checked_sum_new(struct memory *memory, dk_type type)
+{
+    static const char *const suffixes[] = {"low", "carries"};
+    static const struct group_state_ops ops = {
+        .ncolumns = 2,
+        .suffixes = suffixes,
+        .column_type = integer_column_type,
+        .free = decimal_free,
+        .begin = integer_begin,
+        .reserve = decimal_reserve,
+        .update = decimal_update,
+        .partial = integer_partial,
+        .merge = integer_merge,
+        .result = integer_result,
+    };
+    struct group_state *state = group_decimal_new(memory, type);
+    if (state)
+        state->ops = &ops;
+    return state;
 }

@@ -46,7 +46,7 @@ static dk_status sort_keys(const struct groups *groups, int64_t *order, int64_t 
 
 static dk_status refuse_overflow(enum agg agg, dk_error *err)
 {
-    if (agg == AGG_CHECKED_SUM)
+    if (agg == AGG_CHECKED_SUM || agg == AGG_WATCHED_SUM)
         return error_set(err, DK_EOVERFLOW,
                          "a sum does not fit 64 bits, and pandas has floats here because values "
                          "can be missing: convert the column with astype(\"float64\")");

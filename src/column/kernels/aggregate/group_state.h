@@ -80,6 +80,8 @@ struct group_state *group_count_new(struct memory *memory, dk_type type) DK_NODI
 struct group_state *group_sum_new(struct memory *memory, dk_type type) DK_NODISCARD;
 /* Sum of decimals. */
 struct group_state *group_decimal_new(struct memory *memory, dk_type type) DK_NODISCARD;
+/* Sum of int64 or uint64 that notices overflows and nulls. */
+struct group_state *group_checked_sum_new(struct memory *memory, dk_type type) DK_NODISCARD;
 /* Sum and count, and the sum of the squares when `squares`: sum, mean, std, var. */
 struct group_state *group_moments_new(struct memory *memory, dk_type type,
                                       bool squares) DK_NODISCARD;

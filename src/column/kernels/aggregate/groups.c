@@ -32,8 +32,10 @@ static struct group_state *make_state(struct memory *memory, enum agg kind, dk_t
     case AGG_SUM:
         return group_sum_new(memory, type);
     case AGG_DECIMAL_SUM:
-    case AGG_CHECKED_SUM:
         return group_decimal_new(memory, type);
+    case AGG_CHECKED_SUM:
+    case AGG_WATCHED_SUM:
+        return group_checked_sum_new(memory, type);
     case AGG_COUNT:
         return group_count_new(memory, type);
     /* Rows are counted as if each had a value that is never missing. */

@@ -34,7 +34,8 @@
     X(AGG_CORR_SECOND, "corr_second")                                                              \
     X(AGG_DECIMAL_SUM, "decimal_sum")                                                              \
     X(AGG_CONCAT, "list")                                                                          \
-    X(AGG_CHECKED_SUM, "sum")
+    X(AGG_CHECKED_SUM, "sum")                                                                      \
+    X(AGG_WATCHED_SUM, "sum")
 
 enum agg {
 #define AGG_ENUM(name, text) name,
@@ -44,6 +45,11 @@ enum agg {
 };
 
 const char *agg_name(enum agg agg);
+
+static inline bool agg_is_sum(enum agg agg)
+{
+    return agg == AGG_SUM || agg == AGG_CHECKED_SUM || agg == AGG_WATCHED_SUM;
+}
 
 /* Whether it takes two columns. The last two such are the correlation of one of them with itself.
  */
@@ -61,7 +67,8 @@ static inline bool agg_takes_two(enum agg agg)
  * nunique only; categories: the same without min and max. decimal_sum takes decimals as they are
  * stored, and gives wide ones (column/logical/decimal.h). AGG_CONCAT joins strings in their order,
  * of which frame/expr/nested.h makes lists. AGG_CHECKED_SUM takes int64 and uint64, and fails where
- * AGG_SUM wraps around. Errors: DK_ETYPE in pandas' words. */
+ * AGG_SUM wraps around. AGG_WATCHED_SUM does so only if a value of any group was null.
+ * Errors: DK_ETYPE in pandas' words. */
 dk_status agg_type(enum agg agg, dk_type in, dk_type *out, dk_error *err) DK_NODISCARD;
 
 struct agg_spec {

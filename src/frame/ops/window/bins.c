@@ -172,7 +172,7 @@ static enum bins_gap gap_of(enum agg agg)
 {
     if (agg == AGG_PROD)
         return GAP_ONE;
-    bool is_zero = agg == AGG_SUM || agg == AGG_COUNT || agg == AGG_SIZE || agg == AGG_NUNIQUE;
+    bool is_zero = agg_is_sum(agg) || agg == AGG_COUNT || agg == AGG_SIZE || agg == AGG_NUNIQUE;
     return is_zero ? GAP_ZERO : GAP_MISSING;
 }
 

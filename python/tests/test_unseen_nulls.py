@@ -1,0 +1,73 @@
+"""Integers do not wrap around where only computing shows their nulls. Without a null they wrap as in pandas."""
+import pandas as pd
+import pyarrow as pa
+import pytest
+
+import cdask.dataframe as dd
+
+LARGE = 2**62 + 1
+ADVICE = 'astype\\("float64"\\)'
+CALLS = {"mul": lambda df: df.n * 4, "add": lambda df: df.n + df.n, "sub": lambda df: -df.n - df.n, "pow": lambda df: df.n ** 2,
+         "filter": lambda df: df.k[df.n * 2 > 0], "sum": lambda df: df[["n"]].sum(), "prod": lambda df: df[["n"]].prod(),
+         "cumsum": lambda df: df.n.cumsum(),
+         "group sum": lambda df: df.groupby("k").n.sum(), "group prod": lambda df: df.groupby("k").n.prod(),
+         "transform": lambda df: df.groupby("k").n.transform("prod"),
+         "group cumsum": lambda df: df.groupby("k").n.cumsum(), "group cumprod": lambda df: df.groupby("k").n.cumprod()}
+
+
+def rows_of(first, last):
+    """The first and the last value are in different partitions and groups."""
+    return pd.DataFrame({"k": [0] * 3 + [1] * 97, "n": pd.array([first] * 3 + [1] * 96 + [last], "Int64")})
+
+
+def from_csv(rows, folder):
+    for i in (0, 1):
+        rows[50 * i:50 * i + 50].to_csv(folder / f"{i}.csv", index=False)
+    return dd.read_csv(folder / "*.csv", dtype={"n": "int64"}, sample=100)
+
+
+def from_function(rows, folder):
+    return dd.from_map(lambda i: rows[i:i + 50], [0, 50], meta=rows[:0].astype("int64"))
+
+
+def from_division(rows, folder):
+    df = dd.from_pandas(rows.fillna(0).assign(by=rows.n.notna()).astype("int64"), npartitions=2)
+    return df[["k"]].assign(n=df.n // df.by)
+
+
+def from_arrow(rows, folder):
+    return dd.from_arrow(pa.table({name: pa.array(rows[name]) for name in rows})).repartition(npartitions=2)
+
+
+@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("source", [from_csv, from_function, from_division])
+def test_overflow_is_an_error_only_with_a_null(tmp_path, source, name):
+    call = CALLS[name]
+    for rows, dtype in ((rows_of(LARGE, 1), "int64"), (rows_of(5, None), "float64")):
+        assert call(source(rows, tmp_path)).compute().dropna().tolist() == call(rows.astype(dtype)).dropna().tolist()
+    with pytest.raises(OverflowError, match=ADVICE):
+        call(source(rows_of(LARGE, None), tmp_path)).compute()
+
+
+@pytest.mark.parametrize("call", [CALLS["group prod"], CALLS["group cumprod"],
+                                  lambda df: df.n.mul(df.n, fill_value=1), lambda df: df.mul(df.n, axis=0).n,
+                                  lambda df: df.set_index(df.k.astype("datetime64[s]")).n.resample("1s").prod()])
+def test_products_with_known_nulls(call):
+    rows = rows_of(5, None)
+    assert call(from_arrow(rows, None)).compute().dropna().tolist() == call(rows.astype("float64")).dropna().tolist()
+    with pytest.raises(OverflowError, match=ADVICE):
+        call(from_arrow(rows_of(LARGE, None), None)).compute()
+
+
+def test_narrow_quotients():
+    df = dd.from_pandas(pd.DataFrame({"a": [50_000, 1], "b": [1, 0]}, dtype="int32"), npartitions=1)
+    assert ((df.a // 0).fillna(50_000) ** 2).compute().tolist() == [25 * 10**8] * 2
+    assert ((df.a // 1) ** 2).compute().tolist() == [25 * 10**8 - 2**32, 1]
+    for scheduler in ("threads", "processes"):
+        with pytest.raises(OverflowError, match="does not fit int32"):
+            ((df.a // df.b) ** 2).compute(scheduler=scheduler)
+
+
+def test_the_sum_of_an_empty_bin_is_zero():
+    table = pa.table({"t": pd.to_datetime(["2030-01-01", "2030-01-01", "2030-01-03"]), "n": [1, None, 2]})
+    assert dd.from_arrow(table).set_index("t").n.resample("1D").sum().compute().tolist() == [1, 0, 2]
