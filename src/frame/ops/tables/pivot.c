@@ -134,10 +134,9 @@ dk_frame dk_pivot(dk_frame values, dk_frame columns, const dk_pivot_options *opt
 
 /* ---- dk_pivot_table() ---- */
 
-/* The same rows, indexed by the first `count` levels of their index. */
-static dk_frame keep_levels(dk_frame rows, size_t count)
+/* The same rows, indexed by the first `count` levels of their index. `levels` is scratch. */
+static dk_frame keep_levels(dk_frame rows, dk_frame *levels, size_t count)
 {
-    dk_frame levels[ROW_KEY_MAX];
     for (size_t i = 0; i < count; i++)
         levels[i] = index_level(rows, (int32_t)i);
     dk_frame groups = group_by_keys(rows, levels, count, false);
@@ -150,18 +149,22 @@ static dk_frame keep_levels(dk_frame rows, size_t count)
 static dk_frame pivot_table(dk_frame frame, dk_names index, const char *columns, const char *values,
                             const char *aggfunc, dk_pivot_options options)
 {
-    dk_frame keys[ROW_KEY_MAX];
-    if (!index.count || index.count >= ROW_KEY_MAX)
+    if (!index.count)
         return frame_fail(frame.dk, DK_EINVAL,
-                          "pivot_table: `index` takes 1 to %d columns, not %zu", ROW_KEY_MAX - 1,
-                          index.count);
+                          "pivot_table: `index` takes 1 or more columns, not 0");
+    size_t nbytes = (index.count + 1) * sizeof(dk_frame);
+    dk_frame *keys = memory_alloc(frame.dk->memory, nbytes);
+    if (!keys)
+        return frame_nomem(frame.dk);
     for (size_t i = 0; i <= index.count; i++)
         keys[i] = pick_column(frame, i < index.count ? index.names[i] : columns);
     dk_frame groups = group_by_keys(pick_column(frame, values), keys, index.count + 1, false);
     dk_frame found = unheld(dk_aggregate(groups, aggfunc ? aggfunc : "mean"));
     found = unheld(dk_dropna(found, NULL));
     const dk_frame both[] = {found, index_level(found, (int32_t)index.count)};
-    dk_frame cells = keep_levels(unheld(dk_to_frame(both, DK_NAMES("value", "key"))), index.count);
+    dk_frame cells =
+        keep_levels(unheld(dk_to_frame(both, DK_NAMES("value", "key"))), keys, index.count);
+    memory_free(frame.dk->memory, keys, nbytes);
     options.is_sorted = true;
     return pivot(pick_column(cells, "value"), pick_column(cells, "key"), &options);
 }
