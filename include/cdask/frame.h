@@ -206,7 +206,7 @@ DK_API dk_frame dk_groupby_column(dk_frame frame, const char *key);
 /* Groups the rows by several series, each of them a column or computed from columns. The index of
  * the results has a level for each key, named after the key. Rows in which a key is missing are
  * dropped, unless `keep_missing`.
- * Errors (carried): DK_EINVAL (`nkeys` is not 1 to 32), DK_EALIGN (a key is not aligned with
+ * Errors (carried): DK_EINVAL (`nkeys` is 0), DK_EALIGN (a key is not aligned with
  * `frame`). */
 DK_API dk_frame dk_groupby_keys(dk_frame frame, const dk_frame *keys, size_t nkeys,
                                 bool keep_missing);

@@ -59,6 +59,11 @@ def test_products_with_known_nulls(call):
         call(from_arrow(rows_of(LARGE, None), None)).compute()
 
 
+def test_overflow_after_filling_is_warned_of(tmp_path):
+    with pytest.warns(UserWarning, match="wrapped around"):
+        (from_csv(rows_of(LARGE, None), tmp_path).n.fillna(0) * 4).compute()
+
+
 def test_narrow_quotients():
     df = dd.from_pandas(pd.DataFrame({"a": [50_000, 1], "b": [1, 0]}, dtype="int32"), npartitions=1)
     assert ((df.a // 0).fillna(50_000) ** 2).compute().tolist() == [25 * 10**8] * 2

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/warnings.h"
 #include "column/functions/overflow.h"
 #include "column/functions/translated.h"
 #include "column/kernels/elementwise/elementwise.h"
@@ -496,9 +497,10 @@ static bool show_call(const struct morsel *morsel, const struct step *step, stru
     return step->function->window(inputs, morsel->vecs[step->out].type, view);
 }
 
-/* Fails once a watched call has seen both a null and an overflow, in any morsels. */
+/* Fails once a watched call has seen both a null and an overflow, in any morsels. An overflow alone
+ * is warned of, since the nulls may have been filled or dropped, or be in another process. */
 static dk_status watch_call(const struct morsel *morsel, const struct step *step,
-                            const struct view *results, dk_error *err)
+                            const struct view *results, const dk_task *task, dk_error *err)
 {
     enum { SAW_NULL = 1, SAW_OVERFLOW = 2 };
     atomic_uchar *all = morsel->sightings ? morsel->sightings : morsel->program->sightings;
@@ -510,7 +512,14 @@ static dk_status watch_call(const struct morsel *morsel, const struct step *step
     if (!(seen & SAW_OVERFLOW) && overflow_check(step->function, inputs, results, NULL) != DK_OK)
         seen |= SAW_OVERFLOW;
     if (seen != before)
-        seen |= atomic_fetch_or(&all[step->out], seen);
+        before = atomic_fetch_or(&all[step->out], seen);
+    seen |= before;
+    if (seen == SAW_OVERFLOW && !before && task)
+        warnings_tell(&task->context->warnings,
+                      "a result of %s has wrapped around in %s. pandas does the same only if the "
+                      "column never had a missing value: convert it with astype(\"float64\"), or "
+                      "with astype(\"Int64\") if it should wrap",
+                      step->function->symbol, dk_type_name(results->type));
     if (seen != (SAW_NULL | SAW_OVERFLOW))
         return DK_OK;
     return error_set(err, DK_EOVERFLOW, "a result of %s does not fit %s, and " OVERFLOW_ADVICE,
@@ -576,7 +585,7 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, const 
     }
     *view = vec_view(out);
     if (status == DK_OK && step->kind == STEP_CALL && step->number)
-        status = watch_call(morsel, step, view, err);
+        status = watch_call(morsel, step, view, task, err);
     if (status == DK_ENOMEM)
         return error_nomem(err);
     /* The errors of a user's function stay as it raised them. */
