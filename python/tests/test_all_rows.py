@@ -98,8 +98,7 @@ def test_other_schedulers(scheduler: str) -> None:
 
 @pytest.mark.parametrize("wrong", [
     lambda df: df.x.where([True, False], 0), lambda df: df.x.mask(df.x > 1, np.ones(2)), lambda df: df.x.clip([1, 2]),
-    lambda df: df.clip(upper=[1, 2], axis=0), lambda df: df.s.str.repeat([1, 2]), lambda df: df.s.str.repeat(pd.Series([1, 2])),
-    lambda df: df.x.apply(["sum", "mean"]), lambda df: df.x.apply({"a": np.sqrt})])
+    lambda df: df.clip(upper=[1, 2], axis=0), lambda df: df.s.str.repeat([1, 2]), lambda df: df.s.str.repeat(pd.Series([1, 2]))])
 def test_lists(wrong: Callable) -> None:
     """With a value for each row: two would fit each partition, and not the four rows."""
     with pytest.raises(NotImplementedError, match=r"compute\(\) first"):

@@ -16,24 +16,22 @@ from ._expression._collections import Collection
 from ._expression._kinds import constructs
 from ._functions._dispatch import on_all_rows
 from ._functions._gather import gathered, with_all_rows
-from ._functions._rowwise import rowwise, with_rows_of_first
+from ._functions._rowwise import with_rows_of_first
 from ._operations._pair_statistics import has_pair_kernels, pair_matrix, pair_scalar
 from ._operations._quantiles import described, parts_of, quantile, quantile_row, quantiles
-from ._operations._reduced import reduced
-from ._operations._reductions import NUMBERS, along, is_of_rows, numbers_of, of_one_type, of_rows
+from ._operations._reduced import reduced, reduced_by_pandas
+from ._operations._reductions import NUMBERS, along, is_of_rows, numbers_of, of_rows
 from ._scalars import Row
-
-
-def quantile_of_rows(rows: pd.DataFrame, q: float, numeric_only: bool) -> pd.Series:
-    return rows.quantile(q, axis=1, numeric_only=numeric_only)
+from ._support._typed import type_with_na
 
 
 def modes_of(rows: pd.DataFrame, dropna: bool) -> pd.DataFrame:
     """Whole numbers stay so where one column has more modes than another."""
     made = rows.mode(dropna=dropna)
-    whole = [i for i, of in enumerate(rows.dtypes) if of.kind in "iu" and made.iloc[:, i].dtype.kind == "f"]
-    return pd.DataFrame({i: made.iloc[:, i].astype("Int64") if i in whole else made.iloc[:, i] for i in range(made.shape[1])}
-                        ).set_axis(made.columns, axis=1)
+    for i, of in enumerate(rows.dtypes):
+        if of.kind in "iu" and made.iloc[:, i].dtype.kind == "f":
+            made.isetitem(i, rows.iloc[:, i].mode().astype(type_with_na(of)).reindex(made.index))
+    return made
 
 
 # ---- pairs of columns ----
@@ -56,7 +54,7 @@ def pairs(part: pd.DataFrame) -> pd.DataFrame:
 
 def matrix_of(parts: pd.DataFrame, names: pd.Index, is_corr: bool, min_periods: int, ddof: int = 1) -> pd.DataFrame:
     """Covariances, or correlations, of what pairs() found in all partitions."""
-    shape = (-1, len(names), len(names))
+    shape = (-1 if len(names) else 0, len(names), len(names))
     n, mean, squares, products = np.zeros((4, *shape[1:]))
     for more, mean_there, squares_there, products_there in zip(*(parts[name].to_numpy().reshape(shape) for name in parts)):
         count = np.maximum(n + more, 1)
@@ -194,8 +192,7 @@ class SeriesStatistics(Statistics):
         Scalar, or Series indexed by `q` if `q` is a list
         """
         if method in ("lower", "higher", "midpoint", "nearest"):
-            made = on_all_rows("quantile", self, q, method)
-            return reduced(made, "first") if np.ndim(q) == 0 else made
+            return on_all_rows("quantile", self, q, method) if np.ndim(q) else reduced_by_pandas(self, "quantile", q, method)
         check_method(method)
         parts = parts_of(q)
         return quantile(self, parts[0]) if np.ndim(q) == 0 else quantiles(self, parts)
@@ -296,7 +293,7 @@ class FrameStatistics(Statistics):
         """
         check_method(method)
         if is_of_rows(self, axis):
-            return rowwise(quantile_of_rows, of_one_type(self), q, numeric_only)
+            return of_rows("quantile", self, q=q, numeric_only=numeric_only)
         rows = numbers_of(self, numeric_only)
         parts = parts_of(q)
         return NamedRow(quantile_row(rows, parts[0]), q) if np.ndim(q) == 0 else quantiles(rows, parts)

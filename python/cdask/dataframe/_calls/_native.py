@@ -28,24 +28,21 @@ signature = functools.cache(inspect.signature)
 
 def call(name: str, method: Callable, rows: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
     """rows.method(*args, **kwargs) by the function `name`; None: there is none, or it has not all these arguments. Then pandas
-    finds what is wrong with them, or does it."""
+    finds what is wrong with them, or does it.   Errors: those of the library."""
     wanted = parameters_of(name)
     if wanted is None:
         return None
-    try:
-        given = signature(method).bind(rows, *args, **kwargs).arguments
-        parameters = signature(method).parameters
-        given = {key: value for key, value in list(given.items())[1:] if value is not parameters[key].default}
-        if set(given) - {parameter.lstrip("*") for parameter in wanted}:
-            return None
-        if wanted == ["*values"]:
-            if isinstance(given["values"], pd.Series) and hasattr(rows, "columns"):
-                return None  # it is matched by label, and no list
-            return made_of(name, rows, members(given["values"], rows._types()))
-        count = max((wanted.index(key) + 1 for key in given), default=0)
-        return made_of(name, rows, [operand(given.get(key, float("nan"))) for key in wanted[:count]])
-    except (TypeError, ValueError, OverflowError, NotImplementedError):
+    given = signature(method).bind(rows, *args, **kwargs).arguments
+    parameters = signature(method).parameters
+    given = {key: value for key, value in list(given.items())[1:] if value is not parameters[key].default}
+    if set(given) - {parameter.lstrip("*") for parameter in wanted}:
         return None
+    if wanted == ["*values"]:
+        if isinstance(given["values"], pd.Series) and hasattr(rows, "columns"):
+            return None  # it is matched by label, and no list
+        return made_of(name, rows, members(given["values"], rows._types()))
+    count = max((wanted.index(key) + 1 for key in given), default=0)
+    return made_of(name, rows, [operand(given.get(key, float("nan"))) for key in wanted[:count]])
 
 
 MOST = 1000  # members of a list; for more, pandas' hash tables are worth their start

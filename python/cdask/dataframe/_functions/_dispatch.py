@@ -6,11 +6,9 @@ stands, because that names the column and the remedy.
 """
 from __future__ import annotations
 
-import functools
 from collections.abc import Callable
 from typing import Any
 
-from ..._binding._ignored import TUNING
 from ._gather import tell_of_gathering, with_all_rows
 from ._methods import Method
 from ._rowwise import rowwise
@@ -35,6 +33,14 @@ def dispatch(native: Callable[[], Any], by_pandas: Callable[[], Any]) -> Any:
     return made if found is None else found
 
 
+def attempt(native: Callable[..., Any], *args: Any) -> Any:
+    """native(*args), or None if it refuses them. For builders that leave it to pandas to say what is wrong with an argument."""
+    try:
+        return native(*args)
+    except (TypeError, ValueError, OverflowError, NotImplementedError):
+        return None
+
+
 def on_partitions(name: str, rows: Any, *args: Any, **kwargs: Any) -> Any:
     """pandas' method `name`, whose result for a row depends on no other row."""
     return rowwise(Method(None, name), rows, *args, **kwargs)
@@ -45,16 +51,3 @@ def on_all_rows(name: str, rows: Any, *args: Any, **kwargs: Any) -> Any:
     made = with_all_rows(Method(None, name), rows, *args, **kwargs)
     tell_of_gathering(name, rows)
     return made
-
-
-def or_pandas(run: Callable[..., Any]) -> Callable[[Callable], Callable]:
-    """Makes a method the native builder of pandas' method of that name. run(name, rows, *args, **kwargs) is on_partitions(),
-    on_all_rows(), or a function like them."""
-    def decorate(native: Callable) -> Callable:
-        @functools.wraps(native)
-        def method(self: Any, *args: Any, **kwargs: Any) -> Any:
-            def by_pandas() -> Any:
-                return run(native.__name__, self, *args, **{key: one for key, one in kwargs.items() if key not in TUNING})
-            return dispatch(lambda: native(self, *args, **kwargs), by_pandas)
-        return method
-    return decorate

@@ -14,7 +14,7 @@ from .._calls._same_rows import beside
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame
 from .._support._typed import type_of
-from ._dispatch import dispatch, tell_of_gathering
+from ._dispatch import attempt, dispatch, tell_of_gathering
 from ._meta import example
 from ._rowwise import rowwise
 
@@ -26,10 +26,7 @@ def by_column(rows: Any, native: Callable[[Any], Any], by_pandas: Callable[[Any]
     native() declines."""
     if rows.ndim == 1:
         return dispatch(lambda: native(rows), lambda: by_pandas(rows))
-    try:
-        made = native(rows)
-    except (TypeError, NotImplementedError):
-        made = None
+    made = attempt(native, rows)  # an error comes again with its column
     return rows._assigned({name: by_column(rows[name], native, by_pandas) for name in rows._names()}) if made is None else made
 
 

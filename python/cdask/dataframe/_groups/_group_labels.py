@@ -177,7 +177,7 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
         if grid := grid_of(groups, is_sorted_later=True):
             made, categories = grid.completed(made, of_nothing), grid.categories
         return in_order_of_categories(groups, made, categories)
-    rows = side_by_side(columns, map(str, range(len(columns))))
+    rows = side_by_side(columns, map(str, range(len(columns)))) if columns else made
     others = list(categories.values())
     if others and len(groups._keys) == 1:
         others.append(strings_of(others[0]))

@@ -1,10 +1,9 @@
-"""Calls of `str` and `dt` methods as native expressions. Each builder returns None if pandas has to run the call."""
+"""Calls of `str` and `dt` methods as native expressions. Each builder returns None or raises if pandas has to run the call."""
 from __future__ import annotations
 
 import functools
 import locale
 import re
-from collections.abc import Callable
 from typing import Any
 
 import numpy as np
@@ -12,10 +11,11 @@ import pandas as pd
 
 from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import operand
-from .._calls._native import made_of, parameters_of, signature
+from .._calls._native import made_of, parameters_of
 from .._calls._same_rows import side_by_side
+from .._functions._dispatch import attempt
 from .._types._arrow_backed import arrow_times
-from ._patterns import LEFT_OUT, plain_series
+from ._patterns import LEFT_OUT, arguments_of, plain_series
 
 OF_CHARACTERS = "capitalize title swapcase isalnum isalpha isdecimal isdigit islower isnumeric isspace istitle isupper".split()
 OTHERS = """casefold center find get isascii join ljust pad partition removeprefix removesuffix repeat rfind rjust rpartition
@@ -34,19 +34,8 @@ def native_call(function: str, column: Any, given: dict[str, Any]) -> Any:
     wanted = parameters_of(function) or []
     if set(given) - set(wanted) or not all(map(is_literal, given.values())):
         return None
-    try:
-        values = [LEFT_OUT if given.get(name) is None else given[name] for name in wanted]
-        return made_of(function, column, [operand(value) for value in values])
-    except (TypeError, ValueError, OverflowError, NotImplementedError):
-        return None
-
-
-def arguments_of(method: Callable[..., Any] | None, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any] | None:
-    """By name; None: this pandas lacks the method, or it takes others."""
-    try:
-        return dict(list(signature(method).bind(None, *args, **kwargs).arguments.items())[1:])  # type: ignore[arg-type]
-    except TypeError:
-        return None
+    values = [LEFT_OUT if given.get(name) is None else given[name] for name in wanted]
+    return attempt(lambda: made_of(function, column, [operand(value) for value in values]))
 
 
 @functools.cache
@@ -59,7 +48,7 @@ def follows_python(name: str, dtype: Any) -> bool:
 def of_strings(name: str, column: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     method: Any = getattr(pd.Series.str, name, None)
     given = arguments_of(method, args, kwargs)
-    if given is None or not holds_strings(column.dtype):
+    if not holds_strings(column.dtype):
         return None
     if name in OF_CHARACTERS:
         given["like_python"] = follows_python(name, column.dtype)
@@ -86,7 +75,7 @@ def fits_locale(date_format: str) -> bool:
 
 def of_timestamps(name: str, column: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     given = arguments_of(getattr(pd.DatetimeIndex, name), args, kwargs)
-    if given is None or column.dtype.kind != "M" or arrow_times(column) or given.pop("locale", None) is not None:
+    if column.dtype.kind != "M" or arrow_times(column) or given.pop("locale", None) is not None:
         return None
     if name == "isocalendar":
         dtypes = pd.Series([0], dtype="datetime64[ns]").dt.isocalendar().dtypes

@@ -16,9 +16,10 @@ from ..._binding._lifetime import Lazy
 from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import NO_ROWS
 from .._calls._gaps import has_gaps
-from .._calls._same_rows import beside, side_by_side
+from .._calls._same_rows import is_beside, side_by_side
 from .._calls._stored_values import among_stored_values
 from .._expression._collections import Collection
+from .._functions._dispatch import on_all_rows
 from .._functions._gather import gathered, whole
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
@@ -34,13 +35,13 @@ ONE_FOR_EACH_ROW = {"where": ("cond", "other"), "mask": ("cond", "other"), "clip
 
 def check_lists(method: str, args: tuple, kwargs: dict[str, Any]) -> None:
     """Refuses lists with a value for each row.   Errors: NotImplementedError."""
-    kind, name = method.split(".")
+    name = method.partition(".")[2]
     names = ONE_FOR_EACH_ROW.get(name, ())
-    if name == "clip" and kind == "DataFrame" and kwargs.get("axis") in (1, "columns"):
-        return  # a value for each column
+    is_by_column = method == "DataFrame.clip" and kwargs.get("axis") in (None, 1, "columns")
     for parameter, value in {**dict(zip(names, args)), **kwargs}.items():
         is_labelled = isinstance(value, (Lazy, pd.Series, pd.DataFrame)) and name != "repeat" or isinstance(value, Lazy)
-        if parameter in names and pd.api.types.is_list_like(value) and not is_labelled:
+        if parameter in names and pd.api.types.is_list_like(value) and not is_labelled and not (
+                is_by_column and np.shape(value)[:-1] in ((), (1,))):
             otherwise = ": use a lazy column, or compute() first" if name == "repeat" else NO_ROWS
             raise NotImplementedError(f"{method}({parameter}={type(value).__name__}){otherwise}")
 
@@ -75,8 +76,8 @@ def applied(column: Any, func: Any, args: tuple = (), *, by_row: Any = "compat",
         method = getattr(column, func)
         return method(*args, **kwargs) if callable(method) else method
     if pd.api.types.is_list_like(func):
-        if isinstance(func, dict) or not all(isinstance(one, np.ufunc) for one in func):
-            raise NotImplementedError("Series.apply() supports only one function: call it once per function, or compute() first")
+        if pd.api.types.is_dict_like(func) or not all(isinstance(one, np.ufunc) for one in func):
+            return on_all_rows("apply", column, func, args=args, by_row=by_row, **kwargs)  # any of them may aggregate
         return side_by_side([one(column) for one in func], [one.__name__ for one in func])
     return func(column, *args, **kwargs) if by_row is False and not isinstance(func, np.ufunc) else None
 
@@ -84,11 +85,9 @@ def applied(column: Any, func: Any, args: tuple = (), *, by_row: Any = "compat",
 def combined(name: str, rows: Any, other: Any, *args: Any, **kwargs: Any) -> Any:
     """combine() and combine_first() with what has other rows, which may belong to any partition: all are combined at once."""
     if isinstance(other, Collection):
-        try:
-            beside([rows, other])
+        if is_beside(rows, other):
             return None
-        except ValueError:
-            other = whole(other, 1)
+        other = whole(other, 1)
     made = rowwise(Method(None, name, needs_all=True), gathered(name, rows), other, *args, **kwargs)
     return made.repartition(npartitions=rows.npartitions)
 

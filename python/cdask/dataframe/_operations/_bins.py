@@ -137,7 +137,7 @@ def rule_of(rule: Any) -> str:
     """A length of time as the library spells it."""
     if isinstance(rule, (datetime.timedelta, np.timedelta64)):
         return f"{pd.Timedelta(rule).as_unit('ns').value}ns"
-    return getattr(rule, "freqstr", None) or str(rule)
+    return getattr(offset_of(rule), "freqstr", None) or str(rule)
 
 
 _parsing = _forked.guarded(threading.Lock())  # two threads in catch_warnings() would leave each other's filters in place

@@ -24,7 +24,7 @@ from .._calls._lookup_tables import mapped_by_table
 from .._calls._native import call, signature
 from .._calls._same_rows import have_other_rows, is_matched_by_position, share_partitions
 from .._expression._collections import Collection
-from .._functions._dispatch import dispatch
+from .._functions._dispatch import attempt, dispatch
 from .._functions._gather import whole
 from .._functions._lookups import Lookup, MappedByLookup, aligned_lookup, is_series, map_lookup
 from .._functions._meta import as_described
@@ -157,7 +157,7 @@ def row_method(follows: str, name: str) -> Callable:
             made = mapped_by_table(rows, None if meta is None else as_described(meta, rows.name), *args, **kwargs)
         if made is not None:
             return made
-        return dispatch(lambda: natively(function, rows, args, kwargs) if meta is None else None,
+        return dispatch(lambda: attempt(natively, function, rows, args, kwargs) if meta is None else None,
                         lambda: by_pandas(function, rows, args, kwargs, meta))
     method.__name__, method.__qualname__ = name, f"{follows}.{name}"
     method.__doc__ = DOC.format(summary=SUMMARIES[accessor][name], follows=f"{follows}.{name}")

@@ -33,7 +33,7 @@ def type_of_numbers(function: Any, column: Any, options: dict[str, Any]) -> Any:
     return function(pd.Series([1.5 if column.dtype.kind == "f" else 1], dtype=column.dtype), **options).dtype
 
 
-def to_timedelta(arg: Series, **kwargs: Any) -> Series:
+def to_timedelta(arg: Series, unit: str | None = None, errors: str = "raise", **kwargs: Any) -> Series:
     """Converts strings or numbers to durations.
 
     Follows :func:`pandas.to_timedelta`.
@@ -41,14 +41,14 @@ def to_timedelta(arg: Series, **kwargs: Any) -> Series:
     Parameters
     ----------
     arg : Series
-    **kwargs
-        As in pandas, for example `unit` and `errors`.
+    unit, errors, **kwargs
+        As in pandas.
 
     Returns
     -------
     Series
     """
-    arg = own_rows(arg)
+    arg, kwargs = own_rows(arg), {"unit": unit, "errors": errors, **kwargs}
     is_number = isinstance(arg, SeriesBase) and arg.dtype.kind in "iuf"
     dtype = type_of_numbers(pd.to_timedelta, arg, kwargs) if is_number else f"timedelta64[{TIME_UNIT}]"
     return converted(pd.to_timedelta, arg, dtype, kwargs)

@@ -9,26 +9,17 @@ from ..._conversion._date32 import as_dates
 from .._calls._arguments import operand
 from .._calls._native import made_of
 from .._expression._kinds import SeriesBase, new_collection
+from .._functions._dispatch import dispatch
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._types._arrow_backed import arrow_times, with_marks_of
+from ._bins import rule_of
 from ._by_pandas import row_method
+from ._lists import Taken
 
 # Why pandas has these, and what to do instead.
 OBJECTS = {"a column has no such objects: compute() and continue with pandas": "to_pytimedelta",
            "it depends on all timestamps: compute() and continue with pandas": "freq"}
-
-
-class Field:
-    """A field of pandas' accessor, as a function that can be pickled."""
-
-    accessor = "dt"
-
-    def __init__(self, name):
-        self.__name__ = name
-
-    def __call__(self, column):
-        return getattr(column.dt, self.__name__)
 
 
 def zone_operand(tz):
@@ -55,18 +46,19 @@ class Datetimes:
             raise AttributeError("Can only use .dt accessor with datetimelike values")
         self._series = series
 
-    def _by_pandas(self, name, operand, ambiguous, nonexistent):
+    def _of_local_times(self, native, name, operand, ambiguous, nonexistent):
         """One of pandas' methods that are told what becomes of some local times."""
         is_for_rows = not isinstance(ambiguous, (str, bool, SeriesBase))
         if is_for_rows or isinstance(ambiguous, str) and ambiguous == "infer":
             raise NotImplementedError(f"{name}(ambiguous='infer') and a list of bools need all rows at once: pass 'NaT', True for "
                                       "summer time, False or a lazy column of bools, or compute() and continue with pandas")
-        return rowwise(Method("dt", name), self._series, operand, ambiguous=ambiguous, nonexistent=nonexistent)
+        options = {"ambiguous": ambiguous, "nonexistent": nonexistent}
+        return dispatch(lambda: native() if raises(ambiguous, nonexistent) else None,
+                        lambda: rowwise(Method("dt", name), self._series, operand, **options))
 
     def _rounded(self, name, freq, ambiguous, nonexistent):
-        if not raises(ambiguous, nonexistent):
-            return self._by_pandas(name, freq, ambiguous, nonexistent)
-        return self._made(getattr(_abi, f"dk_dt_{name}"), freq)
+        function = getattr(_abi, f"dk_dt_{name}")
+        return self._of_local_times(lambda: self._made(function, rule_of(freq)), name, freq, ambiguous, nonexistent)
 
     def round(self, freq, ambiguous="raise", nonexistent="raise"):
         """Rounds to the nearest multiple of `freq` since 1970-01-01. Values half way between two
@@ -160,9 +152,8 @@ class Datetimes:
         ValueError
             A timestamp is ambiguous or does not exist in the time zone.
         """
-        if not raises(ambiguous, nonexistent):
-            return self._by_pandas("tz_localize", tz, ambiguous, nonexistent)
-        return made_of("dt.tz_localize", self._series, [zone_operand(tz)])
+        return self._of_local_times(lambda: made_of("dt.tz_localize", self._series, [zone_operand(tz)]), "tz_localize", tz,
+                                    ambiguous, nonexistent)
 
     def tz_convert(self, tz):
         """Converts the timestamps to another time zone.
@@ -249,7 +240,7 @@ class Datetimes:
             raise AttributeError(field)
         is_arrows = field in ("days", "seconds", "microseconds", "nanoseconds") and arrow_times(self._series)  # with other dtypes
         if self._series.dtype.kind == "m" and (field == "components" or is_arrows):
-            return rowwise(Field(field), self._series)
+            return rowwise(Taken("dt", field), self._series)
         try:
             return self._made(_abi.dk_dt, field)
         except (ValueError, TypeError) as problem:

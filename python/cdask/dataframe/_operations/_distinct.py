@@ -70,6 +70,8 @@ class Distinct(Collection):
         refuse("drop_duplicates", {"inplace": inplace, "shuffle_method": shuffle_method}, inplace=(False,),
                shuffle_method=SHUFFLES)
         rows = self._with_unified(subset)
+        if not rows._names():  # pandas keeps all rows then
+            return rows.reset_index(drop=True) if ignore_index else rows.copy()
         made = _abi.dk_drop_duplicates(rows._frame, self._compared(subset), kept(keep, KEEP), bool(ignore_index))
         return spread_out(self._like(made), split_out, self.npartitions)
 

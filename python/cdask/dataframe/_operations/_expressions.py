@@ -1,6 +1,6 @@
 """Methods that become native expressions although their arguments need translating.
 
-A builder takes the lazy object and the arguments of the call. It returns None if the library has no equal of that call, which
+A builder takes the lazy object and the arguments of the call. It returns None or raises if the library lacks that call, which
 then runs through pandas on each partition. pandas also raises the errors for wrong arguments there.
 """
 from __future__ import annotations
@@ -19,7 +19,7 @@ from .._calls._gaps import has_gaps
 from .._calls._members import as_series
 from .._calls._native import call
 from .._expression._kinds import SeriesBase, new_series
-from .._functions._dispatch import on_partitions
+from .._functions._dispatch import attempt, on_partitions
 from .._types._integers import INT64_MAX
 from ._accessor_calls import ACCESSOR_BUILDERS
 from ._evaluation import evaluated
@@ -52,7 +52,7 @@ def dropna(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
 def isin(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """A short list becomes literals, which scans can use. Of a long one or a lazy column, one task builds a hash table."""
     is_frame = hasattr(rows, "columns")
-    made = call("isin", (pd.DataFrame if is_frame else pd.Series).isin, rows, args, kwargs)
+    made = attempt(call, "isin", (pd.DataFrame if is_frame else pd.Series).isin, rows, args, kwargs)
     if made is not None or len(args) + len(kwargs) != 1 or set(kwargs) - {"values"}:
         return made
     values = args[0] if args else kwargs["values"]
@@ -68,10 +68,7 @@ def isin(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     def among(column: Any) -> Series:
         return new_series(_abi.dk_isin(column._frame, members._frame))
 
-    try:
-        return rows._assigned({name: among(rows[name]) for name in rows._names()}) if is_frame else rows._of_values(among(rows))
-    except (TypeError, ValueError):
-        return None
+    return rows._assigned({name: among(rows[name]) for name in rows._names()}) if is_frame else rows._of_values(among(rows))
 
 
 def fillna(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:

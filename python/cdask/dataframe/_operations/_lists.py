@@ -8,16 +8,15 @@ from typing import Any
 
 import numpy as np
 import pandas as pd
-import pyarrow as pa
-import pyarrow.compute as pc
 
 from ... import _abi
 from ..._conversion import _carried, _nested
 from ..._support._absent import missing
-from ..._support._pandas_versions import STR, is_str, strings_from_arrow
+from ..._support._pandas_versions import STR, is_str
 from .._calls._arguments import operand
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import new_series
+from .._functions._dispatch import dispatch
 from .._functions._gather import with_all_rows
 from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method
@@ -104,44 +103,19 @@ def exploded_by_pandas(column: Any) -> Any:
     found = column._example().explode().infer_objects().rename(column.name)
     if hasattr(column, "_cut"):  # the lists are not needed themselves
         texts, method, args, kwargs = column._cut
-        return rowwise(Pieces(method, args, kwargs), texts, meta=found)
+        return rowwise(Pieces(method.__name__), texts, *args, meta=found, **kwargs)
     return rowwise(Method(None, "explode"), column, meta=found)
 
 
-class Pieces:
-    """Cuts texts, and gives a row for each piece. Arrow does it where the texts are cut at blanks, or at a text."""
+class Pieces(Method):
+    """Cuts texts, and gives a row for each piece."""
 
-    keeps_rows, takes_batches = False, True
+    def __init__(self, name: str) -> None:
+        super().__init__("str", name)
+        self.keeps_rows, self.takes_batches = False, True
 
-    def __init__(self, method: Method, args: tuple, kwargs: dict[str, Any]) -> None:
-        self.method, self.args, self.kwargs, self.__name__ = method, args, kwargs, f"{method.__name__}_and_explode"
-        [pat, *_] = [*args, None]
-        is_everywhere = kwargs.get("n", 0) in (-1, 0) and method.__name__ in ("split", "rsplit") and "n" in kwargs
-        self.is_plain = is_everywhere and pat != "" and is_text(pat, kwargs.get("regex"))
-
-    def __call__(self, texts: pd.Series) -> pd.Series:
-        if not self.is_plain or not is_str(texts.dtype):
-            return self.method(texts, *self.args, **self.kwargs).astype(object).explode()
-        given = pa.array(texts, pa.large_string(), from_pandas=True)
-        given = given.combine_chunks() if isinstance(given, pa.ChunkedArray) else given
-        if self.args[0] is None:
-            given = pc.utf8_trim_whitespace(given)
-            pieces = pc.utf8_split_whitespace(given)
-            is_without = pc.equal(given, "").fill_null(True).to_numpy(zero_copy_only=False)  # blanks have no pieces
-        else:
-            pieces = pc.split_pattern(given, self.args[0])
-            is_without = given.is_null().to_numpy(zero_copy_only=False)
-        counts = np.where(is_without, 1, pc.list_value_length(pieces).fill_null(0).to_numpy(zero_copy_only=False))
-        places = np.repeat(np.arange(len(texts)), counts)
-        made = pc.list_flatten(pieces)
-        if is_without.any():  # a missing text has a row, too
-            missing_rows = is_without[places]
-            there = pc.list_parent_indices(pieces).to_numpy(zero_copy_only=False)
-            kept = np.flatnonzero(~is_without[there])
-            at = np.zeros(len(places), np.int64)
-            at[~missing_rows] = kept
-            made = made.take(pa.array(at, mask=missing_rows))
-        return pd.Series(strings_from_arrow(made), texts.index[places], name=texts.name)
+    def __call__(self, texts: pd.Series, *args: Any, **kwargs: Any) -> pd.Series:
+        return super().__call__(texts, *args, **kwargs).astype(object).explode()
 
 
 class Taken:
@@ -187,8 +161,8 @@ class Accessor:
         return functools.partial(rowwise, function, self._series) if callable(of) else rowwise(function, self._series)
 
     def _of_lists(self, name: str, *args: Any, **kwargs: Any) -> Any:
-        made = None if kwargs else list_method(self._series, name, *args)
-        return rowwise(Taken("str", name), self._series, *args, **kwargs) if made is None else made
+        return dispatch(lambda: None if kwargs else list_method(self._series, name, *args),
+                        lambda: rowwise(Taken("str", name), self._series, *args, **kwargs))
 
     def __getitem__(self, key: Any) -> Any:
         return self.slice(key.start, key.stop, key.step) if isinstance(key, slice) else self.get(key)
@@ -213,8 +187,8 @@ class Parts(Accessor):
         texts, method, args, kwargs = self._series._cut
         is_cut = "n" in kwargs  # by split() or rsplit()
         part = part_of(texts, method.__name__, args[0], kwargs["n"], kwargs.get("regex"), i) if is_cut else None
-        part = list_method(self._series, "get", i) if part is None else part
-        return rowwise(Taken("str", "get"), self._series, i, meta=texts._example()) if part is None else part
+        return dispatch(lambda: list_method(self._series, "get", i) if part is None else part,
+                        lambda: rowwise(Taken("str", "get"), self._series, i, meta=texts._example()))
 
     def _of_lists(self, name: str, *args: Any, **kwargs: Any) -> Any:
         texts, method, (pat,), options = self._series._cut
@@ -233,8 +207,8 @@ class Cutting:
         series: Any = self._series  # type: ignore[attr-defined]
         if not expand:
             return lists(series, Method("str", name), (pat,), {"n": n, **options})
-        count = n + 1
-        if n <= 0:
+        count = (n or 0) + 1
+        if count <= 1:
             most = self._cut_by(name, pat, -1, False, **options).str.len().max().compute()
             n = count = int(most) if most > 0 else 1  # a cut more than is needed: what is behind the last one is as without n
         parts = [part_of(series, name, pat, n, options.get("regex"), i) for i in range(count)]

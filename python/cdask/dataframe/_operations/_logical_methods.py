@@ -10,7 +10,7 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _carried, _logical
-from .._functions._rowwise import rowwise
+from .._functions._whole_groups import on_whole_columns
 from .._support._exact_results import by_column
 
 
@@ -63,14 +63,14 @@ class Accumulation:
     """cumsum() and the like, with results of a dtype. Decimals become objects, of which pandas cannot skip the missing ones."""
 
     def __init__(self, name: str, dtype: Any) -> None:
-        self.__name__, self.made_types = name, {None: dtype}
+        self.__name__, self.dtype = name, dtype
 
     def __call__(self, column: pd.Series) -> pd.Series:
         if column.dtype.kind in "mM":
             return getattr(column, self.__name__)()
         made = column.astype(object).where(column.notna(), None)
         made[column.notna().to_numpy()] = getattr(made.dropna(), self.__name__)().to_numpy()
-        return made.astype(self.made_types[None])
+        return made.astype(self.dtype)
 
 
 def accumulated(column: Any, name: str) -> Any:
@@ -81,10 +81,7 @@ def accumulated(column: Any, name: str) -> Any:
     elif _logical.is_decimal(dtype) and name == "cumsum":
         digits = _logical.MOST_DIGITS, _logical.scale_of(dtype)
         dtype = pd.ArrowDtype(pa.decimal128(*digits)) if isinstance(dtype, pd.ArrowDtype) else _logical.decimals(*digits)
-    rows, key = column.to_frame("0"), column.isna().astype("int64") * 0
-    gathered = type(rows)(_abi.dk_gather_groups(rows._frame, key._frame, False))
-    made = rowwise(Accumulation(name, dtype), gathered["0"].rename(column.name)).to_frame("0")
-    return type(rows)(_abi.dk_return_rows(made._frame, rows._frame))["0"].rename(column.name)
+    return on_whole_columns(Accumulation(name, dtype), column, dtype=dtype)
 
 
 def with_any_precision(made: Any) -> Any:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 def compared(name: str, left: Series, right: Any) -> Series:
     """The comparison `name` of ordered categories with a category or others."""
-    meta = pd.Series(dtype=bool, name=left.name)
+    meta = left.notna()._example()
     return rowwise(compared_categories, left, right, getattr(operator, name), meta=meta)
 
 

@@ -18,14 +18,16 @@ METHODS = ("contains", "count", "extract", "fullmatch", "match", "replace")
 LEFT_OUT = float("nan")
 
 
+def arguments_of(method: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any]:
+    """By name.   Errors: TypeError, the method takes others."""
+    return dict(list(signature(method).bind(None, *args, **kwargs).arguments.items())[1:])
+
+
 def searched(name: str, column: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """column.str.name(*args, **kwargs); None: the library refuses these arguments, and pandas has to run the call."""
+    """column.str.name(*args, **kwargs).   Errors: those of the library and of pandas."""
     method = getattr(pd.Series.str, name)
-    try:
-        given = dict(list(signature(method).bind(column, *args, **kwargs).arguments.items())[1:])
-        made = replaced(column, given) if name == "replace" else called(name, column, given)
-    except (TypeError, ValueError, OverflowError, NotImplementedError):
-        return None
+    given = arguments_of(method, args, kwargs)
+    made = replaced(column, given) if name == "replace" else called(name, column, given)
     # pandas raises its own errors for conflicting arguments, and warns of groups that go unused.
     example = method(pd.Series([""], dtype=object if column.dtype == "category" else STR, name=column.name).str, *args, **kwargs)
     if example.ndim == 1:

@@ -14,8 +14,7 @@ from .._calls._native import size_of
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_collection, new_scalar
-from .._functions._methods import Method
-from .._functions._rowwise import rowwise
+from .._functions._dispatch import on_partitions
 from .._support._in_place import in_place
 from .._types._nullable import is_nullable
 from ._arrow_stream import pandas_batches
@@ -324,7 +323,7 @@ class FrameProperties(Collection):
         -------
         Series, or DataFrame if `other` is a dataframe
         """
-        return rowwise(Method(None, "dot"), self, other.compute() if isinstance(other, Collection) else other)
+        return on_partitions("dot", self, other.compute() if isinstance(other, Collection) else other)
 
     __matmul__ = dot
 

@@ -12,7 +12,8 @@ from ..._conversion import _carried, _labels
 from .._calls._arguments import name_list
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import new_row, new_scalar
-from .._functions._gather import gathered, with_all_rows
+from .._functions._dispatch import dispatch, on_all_rows
+from .._functions._gather import with_all_rows
 from ._logical_methods import lacks_kernels
 from ._reduced import one_row, reduced, rows_of, statistic
 
@@ -30,17 +31,17 @@ def parts_of(q: Any) -> list[float]:
 
 def quantile(column: Any, part: float) -> Scalar:
     """Of all values of a column. pandas gives numpy a percentage, which may be another number."""
-    if lacks_kernels(column.dtype):
-        return statistic(column, "quantile", part)
-    found = new_scalar(_abi.dk_quantile(column._frame, part * 100 / 100))
+    is_declined = lacks_kernels(column.dtype)
+    found = dispatch(lambda: None if is_declined else new_scalar(_abi.dk_quantile(column._frame, part * 100 / 100)),
+                     lambda: statistic(column, "quantile", part))
     return new_scalar(_abi.dk_astype(found._frame, _abi.DK_FLOAT32)) if column.dtype == "float32" else found
 
 
 def quantile_row(rows: Any, part: float) -> Row:
     """Of each column."""
-    if any(of == "float32" or lacks_kernels(of) for of in rows._types()):
-        return one_row({name: quantile(rows[name], part) for name in rows._names()})
-    return new_row(_abi.dk_quantile(rows._frame, part * 100 / 100))
+    is_declined = any(of == "float32" or lacks_kernels(of) for of in rows._types())
+    return dispatch(lambda: None if is_declined else new_row(_abi.dk_quantile(rows._frame, part * 100 / 100)),
+                    lambda: one_row({name: quantile(rows[name], part) for name in rows._names()}))
 
 
 def under_each_other(row: pd.DataFrame, parts: list[float], names: list[Any], is_series: bool) -> Any:
@@ -54,7 +55,7 @@ def quantiles(rows: Any, parts: list[float]) -> Any:
     """A Series or DataFrame with a row for each of the parts."""
     names, is_series = rows._names(), not hasattr(rows, "columns")
     if not parts or not names:
-        return with_all_rows(type(rows._example()).quantile, gathered("quantile", rows), parts)
+        return on_all_rows("quantile", rows, parts)
     found = [quantile(column, part) for column in columns_of(rows) for part in parts]
     row = one_row({str(i): one for i, one in enumerate(found)})
     return rows_of(row).map_partitions(under_each_other, parts, names, is_series)
@@ -129,4 +130,7 @@ def described(rows: Any, percentiles: Any, **options: Any) -> Any:
         places.append([len(found) + labels.index(label) if there else -1 for label, there in zip(table.index, is_there)])
         found += cells(column, labels, parts)
     row = one_row({str(i): one for i, one in enumerate(found)})
+    objects = [column.name for column in columns if _carried.is_any(column.dtype)]
+    if objects:  # the top value may have another type than the dummy one
+        layout = layout.astype(dict.fromkeys(objects, object) if layout.ndim == 2 else object)
     return with_all_rows(filled, rows_of(row), layout, places)

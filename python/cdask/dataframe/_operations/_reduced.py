@@ -11,8 +11,7 @@ from .._calls._from_memory import from_pandas
 from .._calls._gaps import as_numbers
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import RowBase, new_row, new_scalar
-from .._functions._gather import gathered, with_all_rows
-from .._functions._methods import Method
+from .._functions._gather import gathered
 from ._logical_methods import lacks_kernels
 
 
@@ -49,14 +48,21 @@ def statistic(column: Any, name: str, *args: Any) -> Any:
         return reduced(parts.map_partitions(product, meta=meta), "first")
     if _logical.is_decimal(column.dtype) or _carried.is_any(column.dtype):
         return getattr(column.astype("float64"), name)(*args)
-    if _logical.unit_of(column.dtype):
-        return reduced(with_all_rows(statistic_of_times, gathered(name, column), name, *args), "first")
-    return reduced(with_all_rows(Method(None, name), gathered(name, column), *args), "first")
+    return reduced_by_pandas(column, name, *args)
 
 
-def statistic_of_times(times: pd.Series, name: str, *args: Any) -> pd.Series:
-    """It has their unit. pandas 2 would infer nanoseconds from the scalar."""
-    return pd.Series([getattr(times, name)(*args)], dtype=f"timedelta64[{times.dt.unit}]" if name == "std" else times.dtype)
+def reduced_by_pandas(column: Any, name: str, *args: Any, **options: Any) -> Any:
+    """A Scalar, for which pandas gets all values at once."""
+    meta = as_one_row(column._example(), name, args, options)
+    return reduced(gathered(name, column).map_partitions(as_one_row, name, args, options, meta=meta), "first")
+
+
+def as_one_row(column: pd.Series, name: str, args: tuple, options: dict[str, Any]) -> Any:
+    """A statistic of times has their unit, which neither NaT nor a scalar of pandas 2 tells."""
+    found = getattr(column, name)(*args, **options)
+    if column.dtype.kind not in "mM" and not isinstance(column.dtype, pd.PeriodDtype):
+        return found
+    return pd.Series([found], dtype=f"timedelta64[{column.dt.unit}]" if name == "std" else column.dtype)
 
 
 def product(decimals: pd.Series) -> pd.Series:

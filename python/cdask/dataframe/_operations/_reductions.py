@@ -13,22 +13,21 @@ from ... import _abi
 from ..._conversion import _carried, _logical
 from ..._support import _advice
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
-from ..._support._pandas_versions import is_str
+from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import operand, refuse
 from .._calls._gaps import as_floats, as_numbers
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
-from .._functions._dispatch import dispatch, on_all_rows
+from .._functions._dispatch import dispatch, on_partitions
 from .._functions._gather import gathered
-from .._functions._methods import Method
-from .._functions._rowwise import rowwise
 from .._support._documents import documented
+from .._support._typed import type_with_na
 from .._types._categories import as_values, is_ordered
 from .._types._nullable import is_nullable
 from ._concat import concat
 from ._logical_methods import with_common_scale
 from ._ordered import as_ranks, extreme
-from ._reduced import one_row, reduced
+from ._reduced import one_row, reduced, reduced_by_pandas
 from .._support._earlier_calls import OF_REDUCTION, OF_SERIES_NUNIQUE, OF_SPREAD, with_earlier_calls
 
 NUMBERS = "biuf"  # kinds of columns that numeric_only=True means
@@ -69,7 +68,7 @@ def of_rows(name: str, rows: Any, **options: Any) -> Any:
     if name in ("min", "max") and not options.get("numeric_only"):  # to pandas, Decimal objects are not numeric
         rows = with_common_scale(rows)
     moves_columns = name in ("shift", "diff")  # which keep their types
-    return rowwise(Method(None, name), rows if moves_columns else of_one_type(rows), axis=1, **options)
+    return on_partitions(name, rows if moves_columns else of_one_type(rows), axis=1, **options)
 
 
 def of_one_type(rows: Any) -> Any:
@@ -78,8 +77,8 @@ def of_one_type(rows: Any) -> Any:
     types = rows._types()
     if len(set(types)) < 2 or not any(map(is_nullable, types)) or any(of.kind not in NUMBERS + "b" for of in types):
         return rows
-    name = np.result_type(*(getattr(of, "numpy_dtype", of) for of in types)).name
-    return rows.astype("UInt" + name[4:] if name.startswith("uint") else name.capitalize())
+    common = np.result_type(*(getattr(of, "numpy_dtype", of) for of in types))
+    return rows.astype(common.name.capitalize() if common.kind == "f" else type_with_na(common))
 
 
 def where(value: Any, condition: Any) -> Any:
@@ -170,13 +169,13 @@ def reduction(name: str) -> Callable:
     return method
 
 
-def without_kernel(name: str, rows: Any, skipna: bool) -> Any:
-    """min, max or mean of values that the library only carries, or of ordered categories. None: they are others."""
+def without_kernel(name: str, rows: Any, skipna: bool, **options: Any) -> Any:
+    """A reduction that the library declines for a dtype or an option. pandas gets only the columns that need it."""
     if hasattr(rows, "columns"):
-        return one_row({column: getattr(rows[column], name)(skipna=skipna) for column in rows._names()})
-    if _carried.is_carried(rows.dtype):
-        return reduced(on_all_rows(name, rows, skipna=skipna), "first")
-    return complete(extreme(name, rows), rows, skipna) if name != "mean" and is_ordered(rows) else None
+        return one_row({column: getattr(rows[column], name)(skipna=skipna, **options) for column in rows._names()})
+    if name in ("min", "max") and is_ordered(rows):
+        return complete(extreme(name, rows), rows, skipna)
+    return reduced_by_pandas(rows, name, skipna=skipna, **options)
 
 
 def total(name: str, function: Callable) -> Callable:
@@ -197,7 +196,7 @@ def total(name: str, function: Callable) -> Callable:
 def summed(rows: Any) -> Any:
     """Sums; texts are joined. pandas adds what the library only carries."""
     texts = [name for name, of in zip(rows._names(), rows._types())
-             if is_str(of) or _carried.is_carried(of) and not _logical.is_decimal(of)]
+             if holds_strings(of) or _carried.is_carried(of) and not _logical.is_decimal(of)]
     if not texts:
         return reduced(rows, "sum")
     if not hasattr(rows, "columns"):
@@ -226,16 +225,19 @@ def deviation(name: str) -> Callable:
         if is_of_rows(self, axis):
             return of_rows(name, self, skipna=skipna, ddof=ddof, numeric_only=numeric_only)
         rows = along(self, axis, numeric_only)
-        made = reduced(rows, name)
-        return complete(made if ddof == 1 else with_freedom(made, reduced(rows, "count"), ddof, name), rows, skipna)
+        return dispatch(lambda: complete(with_freedom(rows, ddof, name), rows, skipna),
+                        lambda: without_kernel(name, rows, skipna, ddof=ddof))
     return method
 
 
-def with_freedom(found: Any, count: Any, ddof: int, name: str) -> Any:
-    """A variance or deviation by n - ddof instead of n - 1. That of a single value is 0 before it is divided."""
-    for of in found._types():
-        if of.kind == "m":
-            raise NotImplementedError(f"{name}(ddof={ddof}) of durations: use ddof=1, or divide them by pd.Timedelta('1s') first")
+def with_freedom(rows: Any, ddof: int, name: str) -> Any:
+    """A variance or deviation by n - ddof. That of a single value is 0 before it is divided."""
+    found = reduced(rows, name)
+    if ddof == 1:
+        return found
+    if any(of.kind == "m" for of in found._types()):
+        raise NotImplementedError(f"{name}(ddof={ddof}) of durations: use ddof=1, or divide them by pd.Timedelta('1s') first")
+    count = reduced(rows, "count")
     factor = (count - 1) / (count - ddof)
     found = made_of("fillna", found, [operand(0.0)])
     return where(found * (factor if name == "var" else factor ** 0.5), count > ddof)
@@ -281,7 +283,9 @@ def truth(column: Any) -> Any:
 def verdict(name: str) -> Callable:
     """any and all."""
     def method(self: Any, axis: Any = 0, skipna: bool = True, split_every: Any = False, **kwargs: Any) -> Any:
-        refuse(name, kwargs, **PASSED, numeric_only=(False, None), bool_only=(False, None), keepdims=(False,))
+        if kwargs.pop("bool_only", False) and self.ndim == 2:
+            self = self.iloc[:, self._example().set_axis(range(len(self._names())), axis=1).any(bool_only=True).index]
+        refuse(name, kwargs, **PASSED, numeric_only=(False, None), keepdims=(False,))
         if axis is None and hasattr(self, "columns"):
             return of_all(self, name, skipna=skipna)
         if is_of_rows(self, axis):
@@ -291,7 +295,7 @@ def verdict(name: str) -> Callable:
                 return one_row({column: getattr(self[column], name)(skipna=False) for column in self._names()})
             return three_valued(name, self)
         columns = [judged(column, name == "any", skipna) for column in columns_of(self)]
-        rows = side_by_side(columns, self._names()) if hasattr(self, "columns") else columns[0]
+        rows = columns[0] if self.ndim == 1 else side_by_side(columns, self._names()) if columns else self
         found = reduced(rows, "sum")
         return found > 0 if name == "any" else found == 0
     return method

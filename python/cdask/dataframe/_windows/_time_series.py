@@ -17,7 +17,6 @@ from .._calls._gaps import checked_totals
 from .._calls._same_rows import beside
 from .._expression._collections import Collection
 from .._expression._index_levels import level_called, with_labels
-from .._functions._dispatch import tell_of_gathering
 from .._functions._mapped import divided
 from .._functions._rowwise import rowwise
 from .._functions._whole_groups import LISTS, Bound, OfColumns, by_column, on_whole_columns
@@ -135,7 +134,6 @@ def cumulation(name: str) -> Callable:
             made = checked_totals(made, rows) if name == "cumsum" else made
         elif rows.ndim == 1:
             made = accumulated(rows, name)
-            tell_of_gathering(name, rows)
         else:
             return None
         # From the first missing value on, all are missing.
@@ -264,7 +262,6 @@ class TimeSeries(Collection):
             if freq is not None:  # which moves the column labels
                 return of_rows("shift", self, periods=periods, freq=freq)
             return of_rows("shift", self, periods=periods, **({} if fill_value is None else {"fill_value": fill_value}))
-        refuse("shift", {"axis": axis}, axis=AXES)
         if freq is not None:
             return with_later_labels(self, operator.index(periods), freq)
         moved = self._like(_abi.dk_shift(self._frame, number_of_rows("shift", periods)))
@@ -293,7 +290,6 @@ class TimeSeries(Collection):
         """
         if is_of_rows(self, axis):
             return of_rows("diff", self, periods=periods)
-        refuse("diff", {"axis": axis}, axis=AXES)
         periods = number_of_rows("diff", periods)
 
         def native(rows: Any) -> Any:
@@ -437,7 +433,7 @@ def later(labels: pd.Series, periods: int) -> pd.Series:
 
 def with_later_periods(rows: Any, periods: int, freq: Any) -> Any:
     """shift() of rows that are labelled with periods.   Errors: ValueError, these have another length than `freq`."""
-    wanted = pd.PeriodDtype(freq)
+    wanted = rows._index_type if freq == "infer" else pd.PeriodDtype(freq)
     if wanted != rows._index_type:
         raise ValueError(f"Given freq {wanted.freq.freqstr} does not match PeriodIndex freq {rows._index_type.freq.freqstr}")
     made = with_labels(rows, lambda labels: rowwise(later, labels, periods))
