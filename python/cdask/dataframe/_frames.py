@@ -36,7 +36,7 @@ from ._operations import _outputs
 from ._operations._aggregate import Aggregating
 from ._operations._aligned import Aligning
 from ._operations._arrow_stream import stream_of
-from ._operations._axes import Axes, FrameAxes
+from ._operations._axes import Axes, FrameAxes, SeriesAxes
 from ._operations._by_pandas import copied
 from ._operations._categorical import Categories
 from ._operations._casts import Casting
@@ -46,7 +46,6 @@ from ._operations._datetimes import Datetimes, on_first_day
 from ._operations._distinct import Distinct, DistinctRows, DistinctValues
 from ._operations._divisions import compute_current_divisions, enforce_runtime_divisions
 from ._operations._foreign import Foreign
-from ._operations._found import Found, Timed
 from ._operations._from_array import column_of
 from ._operations._group_keys import grouped, keys_of
 from ._operations._joins import Joining
@@ -60,10 +59,12 @@ from ._operations._pivot import unstack
 from ._operations._places import chosen
 from ._operations._plot import Plots, method_of
 from ._operations._properties import FrameProperties, Properties, SeriesProperties
+from ._operations._ranking import FrameRanking, SeriesRanking
 from ._operations._reshaping import Reshaping
 from ._operations._shuffling import shuffle
 from ._operations._sorting import Labelling, Sorting
 from ._operations._texts import Texts
+from ._operations._time_index import Timed
 from ._operations._time_keys import bins_of, is_time_grouper
 from ._operations._transformed import Transformed
 from ._scalars import Scalar
@@ -288,7 +289,8 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
 
 
 @constructs("series")
-class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, SeriesStatistics, DistinctValues, SeriesBase, Rows):
+class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, SeriesProperties, SeriesStatistics, DistinctValues,
+             SeriesBase, Rows):
     """A lazy column. Its operators, comparisons and reductions work like pandas'."""
 
     # Whether the labels are intervals, which tables have as categories; which texts it was cut of, and how, if it
@@ -494,7 +496,7 @@ class Series(SeriesFamilies, Labels, Found, Transformed, SeriesProperties, Serie
 
 @constructs("frame")
 class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProperties, Labelling, FrameStatistics, DistinctRows,
-                ParquetWriting, OrcWriting, TableWriting, _outputs.Records, FrameBase, Rows):
+                FrameRanking, ParquetWriting, OrcWriting, TableWriting, _outputs.Records, FrameBase, Rows):
     """A lazy table. Select columns with ``[]`` or as attributes. Operators and reductions work as in pandas."""
 
     __slots__ = ()

@@ -11,15 +11,17 @@ import pandas as pd
 
 from .._binding._ignored import warn_of_unused
 from .._conversion import _axes
+from ._calls._arguments import refuse
 from ._calls._same_rows import side_by_side
 from ._expression._collections import Collection
 from ._expression._kinds import constructs
 from ._functions._dispatch import on_all_rows
 from ._functions._gather import gathered, with_all_rows
 from ._functions._rowwise import with_rows_of_first
+from ._operations._by_column import literal
 from ._operations._pair_statistics import has_pair_kernels, pair_matrix, pair_scalar
 from ._operations._quantiles import described, parts_of, quantile, quantile_row, quantiles
-from ._operations._reduced import reduced, reduced_by_pandas
+from ._operations._reduced import one_row, reduced, reduced_by_pandas
 from ._operations._reductions import NUMBERS, along, is_of_rows, numbers_of, of_rows
 from ._scalars import Row
 from ._support._typed import type_with_na
@@ -265,6 +267,25 @@ class SeriesStatistics(Statistics):
         """
         return of_both("cov", self, other, min_periods, ddof=ddof)
 
+    def autocorr(self, lag: int = 1, split_every: Any = False) -> Any:
+        """Computes the autocorrelation: the correlation of the series with itself, shifted by `lag` rows.
+
+        Follows :meth:`pandas.Series.autocorr`.
+
+        Parameters
+        ----------
+        lag : int
+            The number of rows to shift by.
+        split_every
+            Ignored.
+
+        Returns
+        -------
+        Scalar
+        """
+        rows: Any = self
+        return rows.corr(rows.shift(lag))
+
 
 class FrameStatistics(Statistics):
     """Those of DataFrame."""
@@ -407,3 +428,37 @@ class FrameStatistics(Statistics):
         rows = numbers_of(self, numeric_only)
         check_numbers("cov", rows, "numeric_only=True leaves others out")
         return related(rows, False, min_periods)
+
+    def corrwith(self, other: Any, axis: Any = 0, drop: bool = False, method: str = "pearson", numeric_only: bool = False,
+                 min_periods: int | None = None) -> Any:
+        """Computes the correlation of each column with a series, or with the column of the same name in another dataframe.
+
+        Follows :meth:`pandas.DataFrame.corrwith`.
+
+        Parameters
+        ----------
+        other : Series or DataFrame
+            It has the same rows as this dataframe.
+        axis : {0, "index"}
+        drop : bool
+            Whether to drop columns that are in only one of the dataframes. Otherwise their result is missing.
+        method : {"pearson", "spearman", "kendall"}
+        numeric_only : bool
+            Whether to use only the numeric columns.
+        min_periods : int, optional
+            See :meth:`Series.corr`.
+
+        Returns
+        -------
+        Row
+        """
+        refuse("corrwith", {"axis": axis}, axis=(0, "index"))
+        rows: Any = self
+        rows = rows.select_dtypes(["number", "bool"]) if numeric_only else rows
+        others = dict.fromkeys(rows._names(), other)
+        if hasattr(other, "columns"):
+            others = {name: other[name] for name in rows._names() if name in other}
+        found = {name: rows[name].corr(one, method, min_periods) for name, one in others.items()}
+        if hasattr(other, "columns") and not drop:
+            found |= {name: literal(float("nan")) for name in [*rows._names(), *other._names()] if name not in found}
+        return one_row(found)

@@ -12,16 +12,14 @@ from ..._conversion import _carried, _labels
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._calls._from_memory import from_pandas
-from .._calls._same_rows import is_beside, side_by_side
+from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
 from .._functions._dispatch import on_partitions
 from .._functions._mapped import divided
 from .._functions._numbered import is_for_rows, placed
-from ._by_column import literal
 from ._joins import merge_asof
 from ._places import value_at
-from ._reduced import one_row, reduced
-from ._reductions import is_of_rows, of_rows
+from ._reduced import reduced
 
 # Which row stands for one that is not there, as merge_asof() calls it.
 NEIGHBOURS = {"ffill": "backward", "pad": "backward", "bfill": "forward", "backfill": "forward", "nearest": "nearest"}
@@ -182,6 +180,36 @@ class Axes(Collection):
         return label_of(rows.dropna(how="all")[-1:].compute())
 
 
+class SeriesAxes(Collection):
+    """What Series has beyond that."""
+
+    __slots__ = ()
+
+    def reindex(self, index: Any = None, *, method: str | None = None, fill_value: Any = None, tolerance: Any = None) -> Any:
+        """Conforms the series to a new index, adding the rows that do not exist.
+
+        Follows :meth:`pandas.Series.reindex`.
+
+        Parameters
+        ----------
+        index : list-like
+            The index of the result. The series' own index must be unique.
+        method : {"ffill", "bfill", "nearest"}, optional
+            Fills a new row from the previous, next or nearest existing row. The index must be sorted.
+        fill_value : scalar
+            The value for new rows.
+        tolerance : number or duration, optional
+            The maximum distance between a new index value and the one it is filled from.
+
+        Returns
+        -------
+        Series
+        """
+        rows: Any = self
+        value = float("nan") if fill_value is None else fill_value
+        return rows.to_frame("0").reindex(index, method=method, fill_value=value, tolerance=tolerance)["0"].rename(rows.name)
+
+
 class FrameAxes(Collection):
     """What DataFrame has beyond that."""
 
@@ -299,65 +327,3 @@ class FrameAxes(Collection):
         rows: Any = self
         names = [name for name, of in zip(self._names(), self._types()) if _carried.is_any(of)]
         return rows._assigned({name: on_partitions("infer_objects", rows[name]) for name in names}) if names else rows.copy()
-
-    def corrwith(self, other: Any, axis: Any = 0, drop: bool = False, method: str = "pearson", numeric_only: bool = False,
-                 min_periods: int | None = None) -> Any:
-        """Computes the correlation of each column with a series, or with the column of the same name in another dataframe.
-
-        Follows :meth:`pandas.DataFrame.corrwith`.
-
-        Parameters
-        ----------
-        other : Series or DataFrame
-            It has the same rows as this dataframe.
-        axis : {0, "index"}
-        drop : bool
-            Whether to drop columns that are in only one of the dataframes. Otherwise their result is missing.
-        method : {"pearson", "spearman", "kendall"}
-        numeric_only : bool
-            Whether to use only the numeric columns.
-        min_periods : int, optional
-            See :meth:`Series.corr`.
-
-        Returns
-        -------
-        Row
-        """
-        refuse("corrwith", {"axis": axis}, axis=(0, "index"))
-        rows: Any = self
-        rows = rows.select_dtypes(["number", "bool"]) if numeric_only else rows
-        others = dict.fromkeys(rows._names(), other)
-        if hasattr(other, "columns"):
-            others = {name: other[name] for name in rows._names() if name in other}
-        found = {name: rows[name].corr(one, method, min_periods) for name, one in others.items()}
-        if hasattr(other, "columns") and not drop:
-            found |= {name: literal(float("nan")) for name in [*rows._names(), *other._names()] if name not in found}
-        return one_row(found)
-
-    def rank(self, axis: Any = 0, method: str = "average", numeric_only: bool = False, *, ascending: bool = True,
-             pct: bool = False, na_option: str = "keep") -> Any:
-        """Ranks the values within each column or row, starting at 1.
-
-        Follows :meth:`pandas.DataFrame.rank`.
-
-        Parameters
-        ----------
-        axis : {0, 1, "index", "columns"}
-            0 ranks within each column, and 1 within each row.
-        method : {"average", "min", "max", "first", "dense"}
-            See :meth:`Series.rank`.
-        numeric_only : bool
-            Whether to use only the numeric columns.
-        ascending, pct, na_option
-            See :meth:`Series.rank`.
-
-        Returns
-        -------
-        DataFrame
-        """
-        rows: Any = self
-        rows = rows.select_dtypes(["number", "bool"]) if numeric_only else rows
-        if is_of_rows(rows, axis):
-            return of_rows("rank", rows, method=method, ascending=ascending, pct=pct, na_option=na_option)
-        names = rows._names()
-        return side_by_side([rows[name].rank(method, ascending, pct, na_option=na_option) for name in names], names)

@@ -1,7 +1,6 @@
-"""Rows that differ, how often values are there, and the greatest and least rows."""
+"""Rows that differ, and how often values are there."""
 from __future__ import annotations
 
-import operator
 from collections.abc import Sequence
 from typing import Any
 
@@ -22,7 +21,6 @@ from ._row_counts import RowCounts, partitioned_counts
 from ._sorting import SHUFFLES
 
 KEEP = {"first": _abi.DK_KEEP_FIRST, "last": _abi.DK_KEEP_LAST, False: _abi.DK_KEEP_NONE}
-KEEP_TOP = {"first": _abi.DK_KEEP_FIRST, "last": _abi.DK_KEEP_LAST, "all": _abi.DK_KEEP_ALL}
 
 
 class Distinct(Collection):
@@ -112,15 +110,6 @@ class Distinct(Collection):
         if names and not hasattr(self, "columns"):
             raise TypeError("a series got an unexpected keyword argument 'subset': it has no columns to choose from")
         return label_list(checked(self, names))
-
-
-def top(rows: Any, what: Any, n: int, columns: Any, keep: str) -> Any:
-    """The first `n` rows in the order that `what` makes."""
-    names = _labels.listed(columns)
-    if hasattr(rows, "columns") and not names:
-        name = what.__name__.removeprefix("dk_")
-        raise TypeError(f"{name}() missing 1 required positional argument: 'columns': {name}(5, 'x') looks at the column x")
-    return rows._like(what(rows._frame, max(operator.index(n), 0), label_list(checked(rows, names)), kept(keep, KEEP_TOP)))
 
 
 def spread_out(rows: Any, split_out: Any, npartitions: int) -> Any:
@@ -237,56 +226,6 @@ class DistinctValues(Collection):
         values = as_key(self)
         return self._like(_abi.dk_mode(values._frame, not dropna))
 
-    def nlargest(self, n: int = 5, split_every: Any = None, keep: str = "first") -> Any:
-        """Returns the `n` largest values, in descending order.
-
-        Follows :meth:`dask.dataframe.Series.nlargest`.
-
-        Parameters
-        ----------
-        n : int
-            The number of values.
-        split_every
-            Ignored.
-        keep : {"first", "last", "all"}
-            Which values to keep if there is a tie for the last position. "all" can return more than `n` values.
-
-        Returns
-        -------
-        Series
-
-        Raises
-        ------
-        TypeError
-            The series is neither numeric nor datetime-like.
-        """
-        return top(self, _abi.dk_nlargest, n, None, keep)
-
-    def nsmallest(self, n: int = 5, split_every: Any = None, keep: str = "first") -> Any:
-        """Returns the `n` smallest values, in ascending order.
-
-        Follows :meth:`dask.dataframe.Series.nsmallest`.
-
-        Parameters
-        ----------
-        n : int
-            The number of values.
-        split_every
-            Ignored.
-        keep : {"first", "last", "all"}
-            Which values to keep if there is a tie for the last position. "all" can return more than `n` values.
-
-        Returns
-        -------
-        Series
-
-        Raises
-        ------
-        TypeError
-            The series is neither numeric nor datetime-like.
-        """
-        return top(self, _abi.dk_nsmallest, n, None, keep)
-
 
 def with_unused(counts: pd.Series, sort: bool, ascending: bool) -> pd.Series:
     """Categories that no row has are there 0 times. Those that are equally frequent are in their own order, as in pandas."""
@@ -302,64 +241,6 @@ class DistinctRows(Collection):
     """What DataFrame has beyond that."""
 
     __slots__ = ()
-
-    def nlargest(self, n: int = 5, columns: Any = None, split_every: Any = None, keep: str = "first") -> Any:
-        """Returns the `n` rows with the largest values in `columns`, in descending order.
-
-        Follows :meth:`dask.dataframe.DataFrame.nlargest`.
-
-        Parameters
-        ----------
-        n : int
-            The number of rows.
-        columns : str or list of str
-            The columns to order by. Later columns break ties.
-        split_every
-            Ignored.
-        keep : {"first", "last", "all"}
-            Which rows to keep if there is a tie for the last position. "all" can return more than `n` rows.
-
-        Returns
-        -------
-        DataFrame
-
-        Raises
-        ------
-        KeyError
-            There is no such column.
-        TypeError
-            A column is neither numeric nor datetime-like.
-        """
-        return top(self, _abi.dk_nlargest, n, columns, keep)
-
-    def nsmallest(self, n: int = 5, columns: Any = None, split_every: Any = None, keep: str = "first") -> Any:
-        """Returns the `n` rows with the smallest values in `columns`, in ascending order.
-
-        Follows :meth:`dask.dataframe.DataFrame.nsmallest`.
-
-        Parameters
-        ----------
-        n : int
-            The number of rows.
-        columns : str or list of str
-            The columns to order by. Later columns break ties.
-        split_every
-            Ignored.
-        keep : {"first", "last", "all"}
-            Which rows to keep if there is a tie for the last position. "all" can return more than `n` rows.
-
-        Returns
-        -------
-        DataFrame
-
-        Raises
-        ------
-        KeyError
-            There is no such column.
-        TypeError
-            A column is neither numeric nor datetime-like.
-        """
-        return top(self, _abi.dk_nsmallest, n, columns, keep)
 
     def value_counts(self, subset: Any = None, normalize: bool = False, sort: bool = True, ascending: bool = False,
                      dropna: bool = True, *, split_out: Any = None) -> Any:

@@ -9,16 +9,13 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _axes
-from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._native import size_of
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_collection, new_scalar
 from .._functions._dispatch import on_partitions
 from .._support._in_place import in_place
-from .._types._nullable import is_nullable
 from ._arrow_stream import pandas_batches
-from ._ordered import as_ranks
 from ._sorting import with_index_of
 
 NOT_GIVEN: Any = pd.api.extensions.no_default
@@ -172,31 +169,11 @@ class SeriesProperties(Collection):
         """Whether the values never increase, as a Scalar."""
         return in_order(self, lambda value, before: value <= before)
 
-    def rank(self, method: str = "average", ascending: bool = True, pct: bool = False, *, na_option: str = "keep") -> Any:
-        """Ranks the values, starting at 1.
-
-        Follows :meth:`pandas.Series.rank`.
-
-        Parameters
-        ----------
-        method : {"average", "min", "max", "first", "dense"}
-            How to rank ties.
-        ascending : bool
-            Whether the smallest value gets rank 1.
-        pct : bool
-            Whether to return the ranks as fractions of the number of values.
-        na_option : {"keep", "top", "bottom"}
-            How to rank missing values: leave them missing, rank them first, or rank them last.
-
-        Returns
-        -------
-        Series
-        """
+    @property
+    def hasnans(self) -> Any:
+        """Whether any value is missing, as a Scalar."""
         rows: Any = self
-        values = as_ranks(rows) if rows.dtype == "category" else rows
-        options = _abi.dk_rank_options(str(method).encode(), str(na_option).encode(), not ascending, bool(pct))
-        found = rows._like(_abi.dk_rank(values._frame, options))
-        return found.astype("Float64") if is_nullable(rows.dtype) and not IS_PANDAS_2 else found
+        return rows.isna().any()
 
     def to_list(self) -> list[Any]:
         """Computes the values as a list.
@@ -219,25 +196,6 @@ class SeriesProperties(Collection):
         """
         rows: Any = self
         return (item for part in pandas_batches(rows) for item in part.items())
-
-    def autocorr(self, lag: int = 1, split_every: Any = False) -> Any:
-        """Computes the autocorrelation: the correlation of the series with itself, shifted by `lag` rows.
-
-        Follows :meth:`pandas.Series.autocorr`.
-
-        Parameters
-        ----------
-        lag : int
-            The number of rows to shift by.
-        split_every
-            Ignored.
-
-        Returns
-        -------
-        Scalar
-        """
-        rows: Any = self
-        return rows.corr(rows.shift(lag))
 
     def case_when(self, caselist: Any) -> Any:
         """Replaces values where conditions are true. The first true condition wins.

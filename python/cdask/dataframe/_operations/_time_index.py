@@ -1,7 +1,6 @@
-"""Where certain values are: their labels and their places."""
+"""An index of times: its periods, time zone and frequency."""
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pandas as pd
@@ -9,77 +8,7 @@ import pandas as pd
 from .._expression._collections import Collection
 from .._expression._index_levels import level_position, levels_of
 from .._functions._mapped import divided
-from .._functions._numbered import numbers_of
 from ._axes import at_labels
-
-
-def place_of(column: Any, value: Any) -> Any:
-    """The position of the first row with a value, as a Scalar."""
-    return numbers_of(column)[column == value].min()
-
-
-PLACE = """The row position of the {what} value, from 0.
-
-Follows :meth:`pandas.Series.{name}`.
-
-Parameters
-----------
-axis
-    Ignored.
-skipna : bool
-    If False, any missing value makes the result missing.
-
-Returns
--------
-Scalar
-"""
-
-
-def place_method(name: str, of: str, what: str) -> Callable:
-    """A method that finds the place of the value that the method `of` gives."""
-    def method(self: Any, axis: Any = None, skipna: bool = True) -> Any:
-        return place_of(self, getattr(self, of)(**({} if skipna else {"skipna": False})))
-    method.__name__, method.__qualname__, method.__doc__ = name, f"Found.{name}", PLACE.format(what=what, name=name)
-    return method
-
-
-class Found(Collection):
-    """Methods of Series."""
-
-    __slots__ = ()
-
-    @property
-    def hasnans(self) -> Any:
-        """Whether any value is missing, as a Scalar."""
-        rows: Any = self
-        return rows.isna().any()
-
-    def reindex(self, index: Any = None, *, method: str | None = None, fill_value: Any = None, tolerance: Any = None) -> Any:
-        """Conforms the series to a new index, adding the rows that do not exist.
-
-        Follows :meth:`pandas.Series.reindex`.
-
-        Parameters
-        ----------
-        index : list-like
-            The index of the result. The series' own index must be unique.
-        method : {"ffill", "bfill", "nearest"}, optional
-            Fills a new row from the previous, next or nearest existing row. The index must be sorted.
-        fill_value : scalar
-            The value for new rows.
-        tolerance : number or duration, optional
-            The maximum distance between a new index value and the one it is filled from.
-
-        Returns
-        -------
-        Series
-        """
-        rows: Any = self
-        value = float("nan") if fill_value is None else fill_value
-        return rows.to_frame("0").reindex(index, method=method, fill_value=value, tolerance=tolerance)["0"].rename(rows.name)
-
-    argmin = place_method("argmin", "min", "smallest")
-    argmax = place_method("argmax", "max", "largest")
 
 
 class Timed(Collection):
