@@ -73,6 +73,78 @@ DK_API size_t dk_table_decimal(const dk_table *table, int32_t column, int64_t ro
 DK_API dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type,
                                     dk_table **out, dk_error *err) DK_NODISCARD;
 
+/* ---- what a type is made of ---- */
+
+typedef enum dk_type_id {
+    DK_ID_UNKNOWN, /* the number is no type of this context */
+    DK_ID_BOOL,
+    DK_ID_NUMBER,
+    DK_ID_STRING,
+    DK_ID_CATEGORY,
+    DK_ID_TIMESTAMP,
+    DK_ID_DURATION,
+    DK_ID_DATE,
+    DK_ID_WIDE_TIME,
+    DK_ID_TIME_OF_DAY,
+    DK_ID_BYTES,
+    DK_ID_DECIMAL,
+    DK_ID_PERIOD,
+    DK_ID_NESTED,
+    DK_ID_OBJECT,
+    DK_ID_EXTENSION
+} dk_type_id;
+
+/* The family of pandas' arrays, which decides how missing values behave. */
+typedef enum dk_backend { DK_BACKEND_NUMPY, DK_BACKEND_NULLABLE, DK_BACKEND_ARROW } dk_backend;
+
+typedef struct dk_type_info {
+    dk_type_id id;
+    dk_backend backend;
+    /* The type with the Arrow backend and without it; for categories, with nullable strings and
+     * without them. Both are the type itself if it has no such counterpart. */
+    dk_type marked;
+    dk_type unmarked;
+    /* A period's frequency, a nested type's name, an extension's bytes, or encoded categories. They
+     * live as long as the type. */
+    const void *parameters;
+    size_t nbytes;
+    uint64_t digest;  /* of interned parameters, which tells types apart that get the same number */
+    bool is_declared; /* see DK_CATEGORIES_DECLARED */
+    uint64_t reserved[4];
+} dk_type_info;
+
+/* Describes any type. */
+DK_API void dk_type_describe(dk_context *dk, dk_type type, dk_type_info *out);
+
+/* Makes a type that lives as long as the context, and whose number means nothing in others.
+ * dk_astype() gives it to a series of the stored values.
+ *
+ *     DK_ID_PERIOD      int64 ordinals; `parameters` is pandas' frequency, such as "15min"
+ *     DK_ID_EXTENSION   strings that the library only moves and compares; `parameters` are any
+ * bytes DK_ID_OBJECT      the same without parameters
+ *
+ * Ownership: copies the parameters.
+ * Errors: DK_EINVAL (another id), DK_ENOTSUP (the context has too many types), DK_ENOMEM. */
+DK_API dk_status dk_type_make(dk_context *dk, dk_type_id id, const void *parameters, size_t nbytes,
+                              dk_type *out, dk_error *err) DK_NODISCARD;
+
+typedef enum dk_categories {
+    DK_CATEGORIES_RECODED, /* the values get their codes; any that are not listed are appended */
+    DK_CATEGORIES_PRESENT, /* every partition has just these categories already */
+    DK_CATEGORIES_DECLARED /* they are expected, but no result depends on that */
+} dk_categories;
+
+/* Returns a categorical series whose type has the categories and the order of the first column of
+ * `like`. That type lives as long as an expression has it, and its number is then used again.
+ * Errors (carried): DK_ETYPE (one of them is not categorical), DK_ENOTSUP (too many types). */
+DK_API dk_frame dk_with_categories(dk_frame series, const dk_table *like, dk_categories how);
+
+/* Makes a series without rows that has the categories of `type`.
+ * Ownership: `*out` is the caller's.
+ * Errors: DK_ETYPE (the type has none), DK_ENOMEM. */
+DK_API dk_status dk_type_categories(dk_context *dk, dk_type type, dk_table **out,
+                                    dk_error *err) DK_NODISCARD;
+
 #ifdef __cplusplus
 }
 #endif

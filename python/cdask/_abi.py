@@ -918,6 +918,23 @@ functions(
 
 DK_DECIMAL_TEXT_MAX = 48
 
+dk_type_id = c_int
+(DK_ID_UNKNOWN, DK_ID_BOOL, DK_ID_NUMBER, DK_ID_STRING, DK_ID_CATEGORY, DK_ID_TIMESTAMP, DK_ID_DURATION, DK_ID_DATE,
+ DK_ID_WIDE_TIME, DK_ID_TIME_OF_DAY, DK_ID_BYTES, DK_ID_DECIMAL, DK_ID_PERIOD, DK_ID_NESTED, DK_ID_OBJECT,
+ DK_ID_EXTENSION) = range(16)
+
+dk_backend = c_int
+DK_BACKEND_NUMPY, DK_BACKEND_NULLABLE, DK_BACKEND_ARROW = range(3)
+
+dk_categories = c_int
+DK_CATEGORIES_RECODED, DK_CATEGORIES_PRESENT, DK_CATEGORIES_DECLARED = range(3)
+
+
+class dk_type_info(Structure):
+    _fields_ = [("id", dk_type_id), ("backend", dk_backend), ("marked", dk_type), ("unmarked", dk_type), ("parameters", c_void_p),
+                ("nbytes", c_size_t), ("digest", c_uint64), ("is_declared", c_bool), ("reserved", c_uint64 * 4)]
+
+
 functions(
     keep,
     dk_type_decimal=(dk_type, c_int32, c_int32),
@@ -929,6 +946,10 @@ functions(
     dk_table_logical_type=(dk_type, table_p, c_int32),
     dk_table_decimal=(c_size_t, table_p, c_int32, c_int64, c_char_p),
     dk_table_with_type=(dk_status, table_p, c_int32, c_char_p, POINTER(table_p), error_p),
+    dk_type_describe=(None, context_p, dk_type, POINTER(dk_type_info)),
+    dk_type_make=(dk_status, context_p, dk_type_id, c_void_p, c_size_t, POINTER(dk_type), error_p),
+    dk_with_categories=(dk_frame, dk_frame, table_p, dk_categories),
+    dk_type_categories=(dk_status, context_p, dk_type, POINTER(table_p), error_p),
 )
 
 # sorting.h

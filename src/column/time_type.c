@@ -72,13 +72,48 @@ static const char *const arrow_others[DK_TYPE_COUNT] = {
 
 #define NZONES ((int32_t)(sizeof(zones) / sizeof(zones[0])))
 
+/* Offsets that zones.inc.h does not list are numbered by their minutes, the negative ones last.
+ * dk_type_name() returns static strings, so their names are spelled out, too. */
+#define FIRST_OFFSET 1024
+#define NOFFSETS     (2 * 24 * 60)
+/* clang-format off */
+#define OFFSET(n) {n, NAMES_OF("datetime64", ", " n), NAMES_OF("timestamp", ", tz=" n "][pyarrow")},
+#define FOUR(X, n) X(n "0") X(n "1") X(n "2") X(n "3")
+#define TEN(X, n)  FOUR(X, n) X(n "4") X(n "5") X(n "6") X(n "7") X(n "8") X(n "9")
+#define MINUTES(n) OFFSET(n "0") OFFSET(n "1") OFFSET(n "2") OFFSET(n "3") OFFSET(n "4") \
+                   OFFSET(n "5") OFFSET(n "6") OFFSET(n "7") OFFSET(n "8") OFFSET(n "9")
+#define HOUR(n)    MINUTES(n ":0") MINUTES(n ":1") MINUTES(n ":2") \
+                   MINUTES(n ":3") MINUTES(n ":4") MINUTES(n ":5")
+#define DAY(n)     TEN(HOUR, n "0") TEN(HOUR, n "1") FOUR(HOUR, n "2")
+/* clang-format on */
+
+static const struct {
+    char zone[sizeof("UTC+00:00")];
+    char timestamps[UNIT_COUNT][sizeof("datetime64[ns, UTC+00:00]")];
+    char arrow_timestamps[UNIT_COUNT][sizeof("timestamp[ns, tz=UTC+00:00][pyarrow]")];
+} offsets[NOFFSETS] = {DAY("UTC+") DAY("UTC-")};
+
+static bool is_zone(int32_t zone)
+{
+    return zone < NZONES || (zone >= FIRST_OFFSET && zone < FIRST_OFFSET + NOFFSETS);
+}
+
+static const char *timestamp_name(dk_type type)
+{
+    int32_t zone = type_zone(type);
+    if (zone < NZONES)
+        return (type_is_arrow(type) ? arrow_timestamps : timestamps)[zone][type_unit(type)];
+    return type_is_arrow(type) ? offsets[zone - FIRST_OFFSET].arrow_timestamps[type_unit(type)]
+                               : offsets[zone - FIRST_OFFSET].timestamps[type_unit(type)];
+}
+
 bool type_is_valid(dk_type type)
 {
     dk_type base = type_base(type);
     if (base == type)
         return base < DK_TYPE_COUNT;
     return type_is_temporal(type) && !type_is_arrow(type) && type_unit(type) < UNIT_COUNT &&
-           type_zone(type) < (base == DK_TIMESTAMP ? NZONES : 1);
+           (base == DK_TIMESTAMP ? is_zone(type_zone(type)) : !type_zone(type));
 }
 
 bool type_is_storage(dk_type type)
@@ -92,8 +127,7 @@ static const char *arrow_name(dk_type type)
         return arrow_others[type_base(type)];
     if (!type_is_valid(type_plain(type)))
         return "unknown";
-    return type_base(type) == DK_DURATION ? arrow_durations[type_unit(type)]
-                                          : arrow_timestamps[type_zone(type)][type_unit(type)];
+    return type_base(type) == DK_DURATION ? arrow_durations[type_unit(type)] : timestamp_name(type);
 }
 
 static const char *carried_name(dk_type type)
@@ -124,6 +158,7 @@ static const char *storage_name(dk_type type)
 
 const char *dk_type_name(dk_type type)
 {
+    type = type_without_categories(type);
     if (type_is_foreign(type))
         return carried_name(type_without_arrow(type));
     if (type_is_arrow(type))
@@ -135,7 +170,7 @@ const char *dk_type_name(dk_type type)
     if (!type_is_valid(type))
         return storage_name(type);
     if (type_base(type) == DK_TIMESTAMP)
-        return timestamps[type_zone(type)][type_unit(type)];
+        return timestamp_name(type);
     return type_base(type) == DK_DURATION ? durations[type_unit(type)] : others[type];
 }
 
@@ -149,15 +184,26 @@ static bool is_called(const char *name, const char *wanted, size_t nbytes)
     return strlen(name) == nbytes && memcmp(name, wanted, nbytes) == 0;
 }
 
-static dk_type time_named(const char *name, size_t nbytes, const char *const *of_durations,
-                          const char *const (*of_timestamps)[UNIT_COUNT])
+/* The zone stands before the first bracket that closes, after a blank or "=". */
+static int32_t zone_in_name(const char *name, size_t nbytes)
 {
-    for (int unit = 0; unit < UNIT_COUNT; unit++) {
-        if (is_called(of_durations[unit], name, nbytes))
-            return time_type(DK_DURATION, (enum time_unit)unit, 0);
-        for (int32_t zone = 0; zone < NZONES; zone++)
-            if (is_called(of_timestamps[zone][unit], name, nbytes))
-                return time_type(DK_TIMESTAMP, (enum time_unit)unit, zone);
+    const char *end = nbytes ? memchr(name, ']', nbytes) : NULL;
+    for (const char *at = end; at && at > name; at--)
+        if (at[-1] == ' ' || at[-1] == '=')
+            return zone_find(at, (size_t)(end - at));
+    return 0;
+}
+
+static dk_type time_named(const char *name, size_t nbytes)
+{
+    int32_t zone = zone_in_name(name, nbytes);
+    for (enum time_unit unit = UNIT_NS; unit < UNIT_COUNT; unit++) {
+        dk_type instant = time_type(DK_TIMESTAMP, unit, zone),
+                span = time_type(DK_DURATION, unit, 0);
+        const dk_type types[] = {instant, span, type_with_arrow(instant), type_with_arrow(span)};
+        for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
+            if (is_called(dk_type_name(types[i]), name, nbytes))
+                return types[i];
     }
     return DK_TYPE_COUNT;
 }
@@ -167,7 +213,7 @@ static dk_type arrow_type_named(const char *name, size_t nbytes)
     for (int type = 0; type < DK_TYPE_COUNT; type++)
         if (arrow_others[type] && is_called(arrow_others[type], name, nbytes))
             return type_with_arrow(type == DK_TIMESTAMP ? DATE_TYPE : type_with_na((dk_type)type));
-    return type_with_arrow(time_named(name, nbytes, arrow_durations, arrow_timestamps));
+    return DK_TYPE_COUNT;
 }
 
 dk_type type_named(const char *name, size_t nbytes)
@@ -178,11 +224,11 @@ dk_type type_named(const char *name, size_t nbytes)
         if (is_called(others[type], name, nbytes))
             return (dk_type)type;
         else if (nullables[type] && is_called(nullables[type], name, nbytes))
-            return (dk_type)((unsigned)type | NULLABLE);
+            return type == DK_CATEGORY ? STRING_CATEGORY_TYPE : type_with_na((dk_type)type);
     dk_type logical = logical_type_named(name, nbytes);
     if (logical != DK_TYPE_COUNT)
         return logical;
-    dk_type time = time_named(name, nbytes, durations, timestamps);
+    dk_type time = time_named(name, nbytes);
     return time == DK_TYPE_COUNT ? arrow_type_named(name, nbytes) : time;
 }
 
@@ -193,7 +239,7 @@ dk_type dk_type_named(const char *name)
 
 const char *zone_name(int32_t zone)
 {
-    return zones[zone];
+    return zone < NZONES ? zones[zone] : offsets[zone - FIRST_OFFSET].zone;
 }
 
 int32_t zone_find(const char *name, size_t nbytes)
@@ -201,7 +247,12 @@ int32_t zone_find(const char *name, size_t nbytes)
     for (int32_t zone = 1; zone < NZONES; zone++)
         if (is_called(zones[zone], name, nbytes))
             return zone;
-    return 0;
+    if (nbytes != strlen(offsets->zone))
+        return 0;
+    int hours = (name[3] == '-' ? 24 : 0) + 10 * (name[4] - '0') + (name[5] - '0');
+    int at = 60 * hours + 10 * (name[7] - '0') + (name[8] - '0');
+    bool is_offset = at > 0 && at < NOFFSETS && is_called(offsets[at].zone, name, nbytes);
+    return is_offset ? FIRST_OFFSET + at : 0;
 }
 
 bool times_are_alike(dk_type a, dk_type b)

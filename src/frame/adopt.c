@@ -4,14 +4,12 @@
 
 #include "column/types/index_codec.h"
 #include "frame/expr/expression.h"
-#include "frame/expr/nested.h"
 #include "frame/expr/versions.h"
 #include "frame/expr/row_numbers.h"
 #include "frame/ops/repartition/pieces.h"
 #include "frame/persisted.h"
-#include "column/logical/types.h"
-#include "column/nullable.h"
 #include "frame/expr/unset.h"
+#include "frame/expr/types.h"
 
 /* What each entry of a description is, in its order. Those from PIECES on may be left out. */
 enum entry {
@@ -61,11 +59,9 @@ static dk_status describe_column(dk_frame frame, int32_t i, enum entry entry, dk
     const struct col *column = frame.expression->columns[i];
     if (entry == NAMES)
         return text_or_null(frame.dk, frame.expression->names[i], out);
-    if (entry == TYPES && type_is_nested(column->type)) /* whose number is this context's */
-        return text_or_null(frame.dk, nested_name_of(frame.dk, column->type), out);
     if (entry == TYPES)
-        *out = dk_value_int(column->type);
-    else if (entry == HAD_NULLS)
+        return type_to_value(frame.dk, column->type, out);
+    if (entry == HAD_NULLS)
         *out = dk_value_bool(column->nulls >= NULLS_LIKELY);
     else if (entry == FIELD_BOUNDS)
         *out = column->nulls == NULLS_POSSIBLE ? dk_value_float(column->bound) : dk_value_null();
@@ -130,7 +126,7 @@ static dk_status describe(dk_frame frame, dk_value *values)
     const struct dk_expression *expression = frame.expression;
     const struct rowset *rows = expression->rows;
     values[IS_FRAME] = dk_value_bool(expression->shape == SHAPE_FRAME);
-    values[INDEX_TYPE] = dk_value_int(rows->index_type);
+    DK_TRY(type_to_value(frame.dk, rows->index_type, &values[INDEX_TYPE]));
     values[NUMBERED] = dk_value_bool(rows->numbered);
     values[REDUCED] = dk_value_bool(rows->is_reduced);
     if (index_is_known_positional(frame))
@@ -210,15 +206,6 @@ static bool is_null_or(dk_value map, enum entry entry, dk_kind kind)
     return found == DK_KIND_NULL || found == kind;
 }
 
-static bool is_type(dk_value value)
-{
-    return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer <= INT32_MAX &&
-           !type_is_nested((dk_type)value.as.integer) &&
-           (type_is_valid((dk_type)value.as.integer) ||
-            type_is_logical((dk_type)value.as.integer) ||
-            type_is_valid(type_plain((dk_type)value.as.integer)));
-}
-
 static bool is_name(dk_value value)
 {
     return value.kind == DK_KIND_NULL || value.kind == DK_KIND_TEXT;
@@ -234,8 +221,7 @@ static bool are_columns(const struct description *description, size_t ntypes)
     bool are = description->names && description->types && description->ncolumns == ntypes &&
                ntypes && (description->is_frame || ntypes == 1);
     for (size_t i = 0; are && i < ntypes; i++)
-        are = (is_type(description->types[i]) || description->types[i].kind == DK_KIND_TEXT) &&
-              is_name(description->names[i]) &&
+        are = type_value_is_valid(description->types[i]) && is_name(description->names[i]) &&
               (!description->is_frame || description->names[i].kind == DK_KIND_TEXT);
     return are;
 }
@@ -248,11 +234,11 @@ static bool read_description(dk_value map, struct description *out)
     *out = (struct description){.map = map, .rows.kind = ROWS_SOURCE};
     out->names = dk_value_items(dk_value_find(map, entries[NAMES]), &out->ncolumns);
     out->types = dk_value_items(dk_value_find(map, entries[TYPES]), &ntypes);
-    if (!read_flag(map, IS_FRAME, &out->is_frame) || !is_type(index_type) || !is_name(index_name) ||
+    if (!read_flag(map, IS_FRAME, &out->is_frame) || !type_value_is_valid(index_type) ||
+        index_type.kind == DK_KIND_TEXT || !is_name(index_name) ||
         !read_flag(map, NUMBERED, &out->rows.numbered) ||
         !read_flag(map, REDUCED, &out->rows.is_reduced) || !are_columns(out, ntypes))
         return false;
-    out->rows.index_type = (dk_type)index_type.as.integer;
     out->versions = name_of(dk_value_find(map, entries[VERSIONS]));
     dk_value positional = dk_value_find(map, entries[POSITIONAL]);
     out->index_is_positional = positional.kind == DK_KIND_BOOL && positional.as.boolean;
@@ -306,10 +292,7 @@ static dk_status read_column(dk_context *dk, const struct description *descripti
         out->nulls = NULLS_LIKELY;
     if (is_true(item_of(description, INTEGER_KEYS, i)))
         out->integer_key = INTEGER_KEY_DERIVED;
-    if (description->types[i].kind == DK_KIND_TEXT)
-        return nested_intern(dk, name_of(description->types[i]), &out->type, err);
-    out->type = (dk_type)description->types[i].as.integer;
-    return DK_OK;
+    return type_from_value(dk, description->types[i], &out->type, err);
 }
 
 static dk_frame adopt_columns(dk_context *dk, const struct description *description,
@@ -343,6 +326,10 @@ static dk_frame adopt_columns(dk_context *dk, const struct description *descript
 static dk_frame adopt(dk_context *dk, struct description *description, dk_table *divisions,
                       const dk_value *results, size_t nresults)
 {
+    dk_error err = {0};
+    dk_value index_type = dk_value_find(description->map, entries[INDEX_TYPE]);
+    if (type_from_value(dk, index_type, &description->rows.index_type, &err) != DK_OK)
+        return frame_error(dk, &err);
     for (size_t i = 0; i < nresults; i++)
         dk_value_ref(results[i]);
     dk_value list = dk_value_null();

@@ -3,17 +3,16 @@
 A table becomes the DataFrame or Series it stands for, with its index. Users may change the values, so shared ones are copied.
 Object columns of pandas must hold strings.
 """
-import functools
 from typing import Any
 
 import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from . import _carried, _labels, _logical, _nested, _words, _zones
-from .. import _abi
+from . import _labels, _logical, _words, _zones
 from ._batches import batch_of, import_batch, plain_values, taken_batch
-from .._support._pandas_versions import STR, frame_of_arrays
+from ._dtypes import DATE, DATES, NULLABLE_OF_ARROW, dtype, is_dates, kind_of, plain_kind_of  # noqa: F401
+from .._support._pandas_versions import frame_of_arrays
 from ._uuids import UUID
 
 UNNAMED_LEVEL = "__index_level_{}__"  # Arrow's name for an unnamed level of the index
@@ -129,7 +128,7 @@ def without_row_numbers(table, ncolumns):
 
 def values(column):
     """Converts an Arrow array to pandas' values: a writable numpy array, or an extension array."""
-    return categorical(column) if pa.types.is_dictionary(column.type) else plain_values(column)
+    return _words.categorical(column) if pa.types.is_dictionary(column.type) else plain_values(column)
 
 
 def values_of_table(column, name=None):
@@ -138,15 +137,6 @@ def values_of_table(column, name=None):
         known = np.frombuffer(column.buffers()[1], column.type.to_pandas_dtype())
         return known[column.offset:column.offset + len(column)].copy()
     return _logical.python_dates(column, name).array if pa.types.is_date(column.type) else values(column)
-
-
-def categorical(column):
-    """Converts an Arrow array of categories. to_pandas() would lose zones, and that there are no texts."""
-    categories = pd.Index([], dtype=STR)
-    if len(column.dictionary):
-        categories = _words.categories_of(pd.Index(values(column.dictionary)))
-    codes = column.indices.fill_null(-1).to_numpy(zero_copy_only=False)
-    return pd.Categorical.from_codes(codes, categories, ordered=column.type.ordered)
 
 
 def pandas(handle):
@@ -179,84 +169,3 @@ def pandas_of_batch(batch: pa.RecordBatch, adopted: dict[int, np.ndarray]) -> An
         return pd.Series(columns[0], index=index, copy=False,
                          name=_labels.plain(_labels.label_of(names[0])) if names[0] else None)
     return frame_of_arrays(columns, index, _labels.columns_of([_labels.label_of(name) for name in names]))
-
-
-DATE = _abi.DK_TIMESTAMP | 0x4000
-DATES = np.dtype(object, metadata={"cdask": "date"})  # columns of datetime.date, which to pandas are objects
-DTYPES = {_abi.DK_TEXT: STR, _abi.DK_CATEGORY: pd.CategoricalDtype(), DATE: DATES}
-
-
-NULLABLE_MARK, ARROW_BACKED = 0x8000, 0x2000
-STRING_CATEGORY = _abi.DK_CATEGORY | NULLABLE_MARK
-
-
-def unmarked(kind):
-    """A dk_type without the marks that its dtype does not show (dataframe/_types/_arrow_backed.py)."""
-    return _abi.DK_CATEGORY if kind == STRING_CATEGORY else kind & ~ARROW_BACKED
-
-
-def dtype(kind):
-    """The pandas dtype for a dk_type."""
-    return _nested.dtype_of(kind) if _nested.is_kind(kind) else flat_dtype(kind)
-
-
-@functools.cache
-def flat_dtype(kind):
-    kind = unmarked(kind)
-    found = DTYPES.get(kind) or _carried.dtype_of(kind)
-    return pd.api.types.pandas_dtype(_abi.dk_type_name(kind).decode()) if found is None else found
-
-
-def is_dates(dtype):
-    return isinstance(dtype, np.dtype) and dtype.metadata == DATES.metadata
-
-
-def plain_kind_of(dtype):
-    """The same, of nullable types the plain one, which is that of tables and files."""
-    kind = kind_of(dtype)
-    return kind & 0xff if kind & 0xff00 == NULLABLE_MARK else kind
-
-
-# Arrow-backed types have the three-valued logic of these nullable types, which stand for them.
-NULLABLE_OF_ARROW = {
-    **{pa.from_numpy_dtype(name.lower()): name
-       for name in "Int8 Int16 Int32 Int64 UInt8 UInt16 UInt32 UInt64 Float32 Float64".split()},
-    pa.bool_(): "boolean", pa.string(): "string", pa.large_string(): "string"}
-
-# Types of numpy that the library has not, and those that hold all their values.
-INSTEAD = {"float16": "float32"}
-
-
-def kind_of(dtype):
-    """The dk_type for anything that pandas accepts as a dtype.   Errors: TypeError."""
-    if is_dates(dtype):
-        return DATE
-    carried = _carried.kind_of(dtype)
-    if carried is not None:
-        return carried
-    if dtype in (str, "str", "object", object):
-        return _abi.DK_TEXT
-    dtype = pd.api.types.pandas_dtype(dtype)
-    if isinstance(dtype, pd.CategoricalDtype):
-        return _abi.DK_CATEGORY
-    if isinstance(dtype, pd.StringDtype):
-        return _abi.DK_TEXT if dtype.na_value is not pd.NA else _abi.dk_type_named(b"string")
-    if isinstance(dtype, pd.core.dtypes.dtypes.BaseMaskedDtype):  # Int64, Float64, boolean
-        return _abi.dk_type_named(str(dtype).encode())
-    if isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in NULLABLE_OF_ARROW:
-        return kind_of(NULLABLE_OF_ARROW[dtype.pyarrow_dtype])
-    if isinstance(dtype, pd.DatetimeTZDtype):
-        dtype = pd.DatetimeTZDtype(dtype.unit, _zones.named(dtype.tz))
-    dtype = getattr(dtype, "numpy_dtype", dtype)  # of timestamp[us][pyarrow]
-    if dtype.kind in "OU":
-        return _abi.DK_TEXT
-    kind = _abi.dk_type_named(str(dtype).encode())
-    if kind != _abi.DK_TYPE_COUNT:
-        return kind
-    if isinstance(dtype, pd.DatetimeTZDtype):
-        raise TypeError(f"the time zone {dtype.tz} is not supported: convert the timestamps to one with a name first, such as "
-                        "tz_convert('Europe/Berlin')")
-    if str(dtype) in INSTEAD:
-        raise TypeError(f"the type {dtype} is not supported: use {INSTEAD[str(dtype)]}, which holds all its values")
-    raise TypeError(f"the type {dtype} is not supported: expected one of "
-                    + ", ".join(_abi.dk_type_name(kind).decode() for kind in range(_abi.DK_TYPE_COUNT)))

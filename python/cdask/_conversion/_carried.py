@@ -17,17 +17,13 @@ import pyarrow as pa
 from .. import _abi
 from .._support._pandas_versions import STR
 from . import _logical, _nested, _objects
+from ._extensions import Extension, is_extension
+from ._type_info import make_type
 
-CARRIED = 0x4000
-KIND, DETAILS = 0xFFFF, 16  # of the number of a type: what it is, and where it tells more
-OBJECT, PERIOD = _abi.DK_TEXT | CARRIED, _abi.DK_INT64 | CARRIED
+OBJECT = make_type(_abi.DK_ID_OBJECT)
 OBJECTS = np.dtype(object, metadata={"cdask": "object"})
-TIME = PERIOD | 0x4000 << DETAILS  # microseconds since midnight
+TIME = _logical.kind_named("time")  # microseconds since midnight
 TIMES = np.dtype(object, metadata={"cdask": "time"})  # of day, without a zone
-
-ENDS = "DEC JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV".split()
-FREQUENCIES = [None, "M", "D", "h", "min", "s", "ms", "us", "ns", "B", *(f"Y-{end}" for end in ENDS),
-               *(f"Q-{end}" for end in ENDS), *(f"W-{end}" for end in "SUN MON TUE WED THU FRI SAT".split())]
 
 
 # ---- types ----
@@ -35,8 +31,10 @@ FREQUENCIES = [None, "M", "D", "h", "min", "s", "ms", "us", "ns", "B", *(f"Y-{en
 
 def kind_of(dtype: Any) -> int | None:
     """The number of such a type; None: it is another one."""
-    if isinstance(dtype, pd.PeriodDtype) and str(dtype)[len("period["):-1] in FREQUENCIES:
-        return PERIOD | FREQUENCIES.index(str(dtype)[len("period["):-1]) << DETAILS
+    if isinstance(dtype, pd.PeriodDtype):
+        return make_type(_abi.DK_ID_PERIOD, str(dtype)[len("period["):-1].encode())
+    if is_extension(dtype):
+        return make_type(_abi.DK_ID_EXTENSION, Extension.of(dtype).pickled)
     if nested := _nested.name_of(dtype):
         return _nested.kind_named(nested)
     metadata: Any = dtype.metadata if isinstance(dtype, np.dtype) else None
@@ -44,23 +42,13 @@ def kind_of(dtype: Any) -> int | None:
     return OBJECT if mark == "object" else TIME if mark == "time" else _logical.kind_of(dtype)
 
 
-def dtype_of(kind: int) -> Any:
-    """The opposite of kind_of(); None: it is another type."""
-    if kind == TIME:
-        return TIMES
-    details = kind >> DETAILS
-    if kind & KIND == PERIOD and 0 < details < len(FREQUENCIES):
-        return pd.PeriodDtype(FREQUENCIES[details])
-    return OBJECTS if kind == OBJECT else _logical.dtype_of(kind)
-
-
 def is_carried(dtype: Any) -> bool:
     return kind_of(dtype) is not None
 
 
 def is_objects(dtype: Any) -> bool:
-    """Whether these are any objects, lists or structs, and no decimals or periods."""
-    return _nested.name_of(dtype) is not None or kind_of(dtype) == OBJECT
+    """Whether these are any objects, extension arrays, lists or structs, and no decimals or periods."""
+    return _nested.name_of(dtype) is not None or is_any(dtype) or is_extension(dtype)
 
 
 def is_any(dtype: Any) -> bool:
@@ -69,7 +57,7 @@ def is_any(dtype: Any) -> bool:
 
 
 def is_times(dtype: Any) -> bool:
-    return kind_of(dtype) == TIME
+    return isinstance(dtype, np.dtype) and dtype.metadata == TIMES.metadata
 
 
 def is_time(value: Any) -> bool:
@@ -86,6 +74,8 @@ def type_of(column: pd.Series) -> Any:
     """The type of a column that the library has to carry; None: it has that type. Without values nobody can tell."""
     if (backed := _logical.backed(column.dtype)) is not None and not _logical.is_wide(backed):
         return backed
+    if is_extension(column.dtype):
+        return Extension.of_array(column.array)
     if column.dtype != object:
         if isinstance(column.dtype, pd.IntervalDtype):
             return OBJECTS
@@ -111,14 +101,13 @@ def type_of(column: pd.Series) -> Any:
 
 def encoded(column: pd.Series, dtype: Any) -> pd.Series:
     """What stands for the values of a column.   Errors: TypeError, ValueError: there are others than those of the type."""
-    kind = kind_of(dtype) or 0
     if _nested.name_of(dtype):
         return _nested.encoded(column, dtype)
     if _logical.name_of(dtype):
         return _logical.encoded(column, dtype)
-    if kind == TIME:
+    if is_times(dtype):
         return microseconds(column)
-    if kind & KIND == PERIOD:
+    if isinstance(dtype, pd.PeriodDtype):
         numbers = column.astype(dtype).array.asi8  # type: ignore[attr-defined]
         return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
     is_there = column.notna().to_numpy()
@@ -142,13 +131,13 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
         return _nested.restored(column, dtype)
     if _logical.name_of(dtype):
         return _logical.restored(column, dtype)
-    kind, missing = kind_of(dtype) or 0, np.asarray(column.array.isna())
-    if kind == TIME and column.dtype == object:  # results have their type
+    missing = np.asarray(column.array.isna())
+    if is_times(dtype) and column.dtype == object:  # results have their type
         return column
-    if kind == TIME:
+    if is_times(dtype):
         times = pa.array(pd.array(column, dtype="Int64")).cast(pa.time64("us")).to_numpy(zero_copy_only=False)
         return pd.Series(times, column.index, dtype=object, name=column.name)
-    if kind & KIND == PERIOD:
+    if isinstance(dtype, pd.PeriodDtype):
         numbers = pd.array(column, dtype="Int64").fillna(np.iinfo(np.int64).min).to_numpy(np.int64)
         return pd.Series(pd.PeriodIndex.from_ordinals(numbers, freq=dtype.freq), column.index, name=column.name)
     values = np.empty(len(column), dtype=object)
@@ -156,6 +145,8 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
     there = np.flatnonzero(np.logical_not(missing))
     for i, value in zip(there.tolist(), _objects.decoded(column.to_numpy(object)[there].tolist())):
         values[i] = value
+    if is_extension(dtype):
+        return pd.Series(Extension.of(dtype).array_of(values, missing), column.index, name=column.name)
     return pd.Series(values, column.index, dtype=object, name=column.name)
 
 

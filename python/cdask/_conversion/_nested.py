@@ -17,10 +17,10 @@ import pyarrow as pa
 from .. import _abi, _context
 from .._binding._errors import call
 from ._batches import batch_of, import_batch, plain_values
+from ._type_info import info
 from ._uuids import UUID, uuid_objects
 
 ARROW, PYTHON = "[pyarrow]", "[python]"
-CONTAINER = 0x1000  # in a dk_type: it is stored with child columns
 
 
 # ---- types ----
@@ -28,7 +28,7 @@ CONTAINER = 0x1000  # in a dk_type: it is stored with child columns
 
 def is_kind(kind: int) -> bool:
     """Whether a dk_type is a nested one, whose number belongs to the context."""
-    return kind & ~(0x1FFF << 16 | CONTAINER) == _abi.DK_TEXT | 0x4000 | 0x6000 << 16
+    return bool(info(kind).id == _abi.DK_ID_NESTED)
 
 
 @functools.cache

@@ -1,4 +1,4 @@
-"""Categories that are intervals, as those of pandas.cut(), periods or times of day, as the library's words for them.
+"""Categories that are intervals, periods, times of day or any Python objects, as the library's words for them.
 
 Each word has what is needed to make the value again, in the order of the values, and behind that how people read it:
 src/column/kernels/cast/category.h describes such words.
@@ -11,11 +11,15 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from . import _carried
+from .._support._pandas_versions import STR
+from . import _carried, _objects
+from ._batches import plain_values
 
 FOREIGN, MARK = "\x03~", "\x03"
 LEAST = np.uint64(1 << 63)  # the bit of the sign
 DIGITS = 16
+OBJECT = FOREIGN + "object|"
+OF_OBJECTS = ("mixed", "mixed-integer", "decimal", "bytes", "complex", "time", "interval", "period")  # as pandas infers them
 
 
 def ordered(values: pd.Index) -> list[str]:
@@ -49,6 +53,9 @@ def words_of(categories: pd.Index) -> list[str] | None:
         head, keys = f"period|{categories.dtype}", ordered(pd.Index(categories.asi8))
     elif categories.inferred_type == "time" and all(map(_carried.is_time, categories)):
         head, keys = "time|object", [time.isoformat("microseconds") for time in categories]
+    elif categories.inferred_type in OF_OBJECTS:  # strings stay, since the library compares them
+        return [one if isinstance(one, str) else f"{OBJECT}{_objects.encoded(one)}{MARK}{str(one).replace(MARK, '')}"
+                for one in categories]
     else:
         return None
     return [f"{FOREIGN}{head}|{key}{MARK}{shown}" for key, shown in zip(keys, map(str, categories))]
@@ -56,7 +63,10 @@ def words_of(categories: pd.Index) -> list[str] | None:
 
 def categories_of(words: pd.Index) -> pd.Index:
     """The opposite of words_of(); other words stay as they are."""
-    if words.inferred_type != "string" or not len(words) or not all(word.startswith(FOREIGN) for word in words):
+    if any(word.startswith(OBJECT) for word in words):
+        return pd.Index([next(_objects.decoded([word[len(OBJECT):].rpartition(MARK)[0]])) if word.startswith(OBJECT) else word
+                         for word in words], dtype=object, tupleize_cols=False)
+    if not all(word.startswith(FOREIGN) for word in words):
         return words
     kind, dtype, _ = words[0][len(FOREIGN):].split("|", 2)
     keys = [word.split("|", 2)[2].partition(MARK)[0] for word in words]
@@ -68,13 +78,27 @@ def categories_of(words: pd.Index) -> pd.Index:
     return pd.IntervalIndex.from_arrays(left, right, kind)  # type: ignore[arg-type]
 
 
+def may_be_foreign(words: pa.Array) -> bool:
+    data = words.buffers()[2] if pa.types.is_large_string(words.type) and len(words) else None
+    return data is not None and FOREIGN.encode() in data.to_pybytes()
+
+
+def categorical(column: pa.DictionaryArray) -> pd.Categorical:
+    """Converts an Arrow array of categories. to_pandas() would lose zones, and that there are no strings."""
+    categories = pd.Index(plain_values(column.dictionary)) if len(column.dictionary) else pd.Index([], dtype=STR)
+    categories = categories_of(categories) if may_be_foreign(column.dictionary) else categories
+    codes = column.indices.fill_null(-1).to_numpy(zero_copy_only=False)
+    return pd.Categorical.from_codes(codes, categories, ordered=column.type.ordered)
+
+
 def readable(batch: pa.RecordBatch) -> pa.RecordBatch:
     """`batch` with such words as people read them."""
     columns = []
     for column in batch.columns:
         words = column.dictionary if pa.types.is_dictionary(column.type) else None
-        if words is not None and len(words) and pa.types.is_large_string(words.type) and words[0].as_py().startswith(FOREIGN):
-            texts = pa.array([word.rpartition(MARK)[2] for word in words.to_pylist()], words.type)
+        if words is not None and may_be_foreign(words):
+            texts = pa.array([word.rpartition(MARK)[2] if word.startswith(FOREIGN) else word for word in words.to_pylist()],
+                             words.type)
             column = pa.DictionaryArray.from_arrays(column.indices, texts, ordered=column.type.ordered)
         columns.append(column)
     return pa.RecordBatch.from_arrays(columns, schema=batch.schema) if columns else batch

@@ -10,6 +10,7 @@ import pyarrow as pa
 from .. import _abi, _compute
 from .._computing import _replay
 from .._conversion import _arrow, _axes, _carried, _labels, _logical, _words
+from .._conversion._extensions import is_extension
 from .._support import _absent, _shown
 from .._binding._ignored import warn_of_unused
 from .._support._pandas_versions import IS_PANDAS_2, is_str
@@ -124,7 +125,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
     @property
     def _meta(self):
         """A pandas object without rows that has the names and dtypes, as in Dask."""
-        return without_words(example_of_schema(self))
+        return without_words(example_of_schema(self), keeps_real=True)
 
     @property
     def _meta_nonempty(self):
@@ -353,6 +354,9 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
 
     def _example(self):
         index = example_index(self._frame)
+        if is_extension(self.dtype):  # nobody can make up its values
+            first = self._head(1, self.npartitions).array
+            return pd.Series(first.take([len(first) - 1] * 2, allow_fill=True), index, name=self.name)
         if _carried.is_objects(self.dtype):
             return objects_like(self, index)
         return example(self.dtype, index).rename(self.name)
@@ -569,7 +573,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         for dtype in types:  # of those that many columns have, values are made once
             if id(dtype) not in known and not _carried.is_objects(dtype):
                 known[id(dtype)] = example(dtype).array
-        columns = [known[id(dtype)] if id(dtype) in known else objects_like(self[name], index)
+        columns = [known[id(dtype)] if id(dtype) in known else self[name]._example().set_axis(index)
                    for name, dtype in zip(self._names(), types)]
         return pd.DataFrame(dict(enumerate(columns)), index).set_axis(self.columns, axis=1)
 

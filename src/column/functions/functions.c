@@ -7,6 +7,7 @@
 #include "column/functions/text.h"
 #include "column/functions/top_candidates.h"
 #include "column/functions/translated.h"
+#include "column/functions/categories.h"
 
 static const struct column_function *const tables[] = {
     arithmetic_functions,     comparison_functions, logic_functions,      number_functions,
@@ -14,7 +15,7 @@ static const struct column_function *const tables[] = {
     conversion_functions,     pattern_functions,    membership_functions, replacement_functions,
     logical_functions,        nested_functions,     letter_functions,     split_functions,
     edit_functions,           time_text_functions,  checked_functions,    case_functions,
-    top_candidates_functions,
+    top_candidates_functions, category_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 

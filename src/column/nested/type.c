@@ -15,7 +15,7 @@ dk_type nested_stored_type(const struct nested_type *type)
 
 dk_type nested_unnumbered_type(const struct nested_type *type)
 {
-    return (dk_type)((unsigned)NESTED_TYPE | (nested_is_leaf(type) ? 0 : CONTAINER));
+    return nested_is_leaf(type) ? NESTED_TYPE : NESTED_CONTAINER_TYPE;
 }
 
 bool nested_can_be_column(const struct nested_type *type)

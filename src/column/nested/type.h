@@ -14,22 +14,10 @@
 #include "column/children.h"
 #include "column/nullable.h"
 
-#define NESTED_FAMILY    0x6000U
-#define NESTED_TYPES_MAX 0x1fff /* in one context; they are numbered from 1 */
-/* A nested type whose name is kept beside it. Those of expressions have a number, and the mark
- * CONTAINER unless they are a single leaf, such as a decimal that no other column holds. */
-#define NESTED_TYPE ((dk_type)(DK_TEXT | CARRIED | NESTED_FAMILY << 16))
-
-static inline bool type_is_nested(dk_type type)
-{
-    unsigned varying = (unsigned)NESTED_TYPES_MAX << 16 | CONTAINER;
-    return ((unsigned)type & ~varying) == (unsigned)NESTED_TYPE;
-}
-
 /* Whether the values have no order, and cannot be keys. */
 static inline bool type_is_opaque(dk_type type)
 {
-    return type == OBJECT_TYPE || type == CONTAINER_TYPE || type_is_nested(type);
+    return type_is_objects(type) || type == CONTAINER_TYPE || type_is_nested(type);
 }
 
 /* Kind, name, Arrow format, and the vec that holds the values. Leaves that no flat column

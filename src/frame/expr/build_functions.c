@@ -6,6 +6,7 @@
 #include "frame/expr/nested.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
+#include "frame/expr/types.h"
 
 dk_frame dk_call(const char *function, const dk_frame *inputs, size_t ninputs)
 {
@@ -71,7 +72,7 @@ static dk_frame call_with_text(const char *function, dk_frame x, const char *tex
                          call_function(function, (dk_frame[]){x, text_literal(x.dk, text)}, 2));
 }
 
-/* A series whose values stand for those of a carried type. */
+/* A series whose values stand for those of a carried type, or get the categories of `type`. */
 static dk_frame mark_series(dk_frame x, dk_type type)
 {
     dk_error err = {0};
@@ -82,7 +83,8 @@ static dk_frame mark_series(dk_frame x, dk_type type)
     if (!is_series(x))
         return frame_fail(x.dk, DK_EINVAL, "astype: only a series can be converted to %s",
                           dk_type_name(type));
-    if (column_mark(x.dk, series->columns[0], type, &column, &err) != DK_OK)
+    if ((type_base(type) == DK_CATEGORY ? categories_cast : column_mark)(
+            x.dk, series->columns[0], type, &column, &err) != DK_OK)
         return frame_error(x.dk, &err);
     return frame_series(x.dk, series->rows, series->names[0], column);
 }
@@ -125,6 +127,8 @@ dk_frame as_type(dk_frame x, dk_type type)
 {
     if (type_is_nested(type))
         return as_nested_type(x, type);
+    if (type_without_categories(type) != type)
+        return mark_series(x, type);
     if (type_is_foreign(type) && (!type_is_logical(type) || are_counts(x, type)))
         return mark_series(x, type);
     dk_frame name = text_literal(x.dk, logical_type_name(type).text);
@@ -142,7 +146,7 @@ dk_frame dk_astype(dk_frame x, dk_type type)
     building_begin(x.dk);
     /* Python objects give the strings that stand for them. */
     if (type == DK_TEXT && !x.expression->error && is_series(x) &&
-        x.expression->columns[0]->type == OBJECT_TYPE)
+        type_is_objects(x.expression->columns[0]->type))
         return hand_out(mark_series(x, type));
     return hand_out_from(&x, 1, as_type(x, type));
 }

@@ -10,6 +10,7 @@
 #include "frame/expr/nulls.h"
 #include "frame/expr/origins.h"
 #include "frame/ops/join/join.h"
+#include "frame/expr/types.h"
 
 static int32_t larger(int32_t a, int32_t b)
 {
@@ -184,6 +185,7 @@ static struct node *copy_rowset(struct memory *memory, const struct node *node)
 static void parts_of_rowset(struct nodes *nodes, const struct node *node, node_visit visit)
 {
     const struct rowset *rows = (const struct rowset *)node;
+    type_visit(nodes, rows->index_type, visit);
     if (rows->left)
         visit(nodes, &rows->left->node);
     if (rows->right)
@@ -277,7 +279,7 @@ static struct token col_token(const struct col *col)
         .call = col->ninputs ? call_token(col) : token_none(),
         .literal = col->literal ? literal_token(col->literal) : token_none(),
         .kind = col->kind,
-        .type = col->type,
+        .type = type_family(col->type),
         .number = col->number,
     };
     return token_of(&parts, sizeof(parts));
@@ -324,6 +326,7 @@ static struct node *copy_col(struct memory *memory, const struct node *wanted)
 static void parts_of_col(struct nodes *nodes, const struct node *node, node_visit visit)
 {
     const struct col *col = (const struct col *)node;
+    type_visit(nodes, col->type, visit);
     if (col->rows)
         visit(nodes, &col->rows->node);
     if (col->a)
@@ -344,6 +347,8 @@ const struct col *col_intern(struct expressions *expressions, const struct col *
     struct col col = *wanted;
     col.node.type = &col_type;
     col.node.token = col_token(wanted);
+    if (type_number(col.type))
+        col.node.token = token_mix(col.node.token, type_token(expressions, col.type));
     col.node.has_effects = false;
     col.depth = col_depth(wanted);
     col.height = col_height(wanted);

@@ -1,6 +1,7 @@
 /* How long expressions live: from the call that builds them until they are forgotten. */
 #include "frame/expr/expression.h"
 #include "io/parquet/footer_cache.h"
+#include "frame/expr/types.h"
 
 struct expressions *expressions_new(struct memory *memory)
 {
@@ -17,7 +18,7 @@ struct expressions *expressions_new(struct memory *memory)
     expressions->nomem.error = &nomem;
     expressions->nomem.node.refs = 1;
     nodes_init(&expressions->nodes, memory);
-    vector_init(&expressions->nested_types, memory, sizeof(void *));
+    vector_init(&expressions->nested_types, memory, sizeof(struct type_slot));
     arena_init(&expressions->nested_arena, memory);
     expressions->programs.lock = expressions->files.lock = &expressions->nodes.lock;
     return expressions;

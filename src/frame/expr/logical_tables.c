@@ -4,6 +4,7 @@
 #include "column/nested/annotation.h"
 #include "frame/expr/logical.h"
 #include "frame/expr/nested.h"
+#include "frame/expr/types.h"
 
 /* Takes `*table` on failure. */
 static dk_status annotate_nested(dk_table **table, int32_t column, const char *name, size_t nbytes)
@@ -34,6 +35,13 @@ dk_status logical_result(dk_frame result, dk_table *table, dk_table **out)
     for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++) {
         const char *name = nested_name_of(result.dk, types[i]);
         status = name ? annotate_nested(out, i, name, strlen(name)) : DK_OK;
+    }
+    for (int32_t i = -1; i < table->ncolumns && status == DK_OK; i++) {
+        status = categories_restore(result.dk, types[i < 0 ? table->ncolumns : i], i, out);
+        if (status != DK_OK) {
+            dk_table_unref(*out);
+            *out = NULL;
+        }
     }
     memory_free(table->memory, types, nbytes);
     return status;

@@ -36,7 +36,7 @@ dk_type nullable_result(const struct column_function *function, const struct col
     if (strcmp(function->name, "lookup") == 0)
         return inputs[2]->type;
     if (is_one_of(function->name, choices) &&
-        (type_is_carried(inputs[0]->type) || inputs[0]->type == STRING_CATEGORY_TYPE))
+        (type_is_carried(inputs[0]->type) || type_base(inputs[0]->type) == DK_CATEGORY))
         return found == type_plain(inputs[0]->type) ? inputs[0]->type : found;
     bool is_nullable = false, is_arrow = false;
     if (strncmp(function->name, "isin", 4) == 0 &&
@@ -44,7 +44,8 @@ dk_type nullable_result(const struct column_function *function, const struct col
         return found;
     int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
     for (int32_t i = 0; i < count; i++) {
-        is_nullable |= type_is_nullable(inputs[i]->type) && inputs[i]->type != STRING_CATEGORY_TYPE;
+        is_nullable |=
+            type_is_nullable(inputs[i]->type) && type_base(inputs[i]->type) != DK_CATEGORY;
         is_arrow |= type_is_arrow(inputs[i]->type) || type_is_arrow_decimal(inputs[i]->type);
     }
     if (is_arrow)
@@ -92,7 +93,7 @@ static bool are_alike(const struct col *const *inputs, int32_t ninputs, int32_t 
 
 bool foreign_is_key(dk_type type)
 {
-    return type == OBJECT_TYPE || !type_is_opaque(type);
+    return type_is_objects(type) || !type_is_opaque(type);
 }
 
 dk_status foreign_check(const struct column_function *function, const struct col *const *inputs,

@@ -218,8 +218,8 @@ static dk_frame build_chain(const struct scope *scope, const struct query_node *
 static bool means_membership(dk_frame column, struct operand other)
 {
     bool is_string = is_literal(other.value) && type_of(other.value) == DK_TEXT;
-    return other.is_list ||
-           (is_string && type_of(column) != DK_TEXT && type_of(column) != DK_CATEGORY);
+    return other.is_list || (is_string && type_of(column) != DK_TEXT &&
+                             type_without_categories(type_of(column)) != DK_CATEGORY);
 }
 
 static dk_frame compare(const struct scope *scope, const char *function, struct operand left,

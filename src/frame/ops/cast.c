@@ -5,6 +5,7 @@
 #include "column/logical/types.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"
+#include "frame/expr/types.h"
 
 dk_status cast_column(dk_context *dk, const struct col *column, dk_type type,
                       const struct col **out, dk_error *err)
@@ -13,6 +14,8 @@ dk_status cast_column(dk_context *dk, const struct col *column, dk_type type,
     *out = column;
     if (column->type == type)
         return DK_OK;
+    if (type_without_categories(type) != type)
+        return categories_cast(dk, column, type, out, err);
     const struct dk_expression *name = text_literal(dk, logical_type_name(type).text).expression;
     if (name->error)
         return error_nomem(err);
@@ -30,9 +33,10 @@ const struct col *missing_column(dk_context *dk, const struct rowset *rows, dk_t
     if (status == DK_OK)
         status = vec_freeze(&vec, &literal.literal);
     vec_deinit(&vec);
-    struct col spread = {.kind = COL_SPREAD, .type = type, .rows = rows};
+    struct col spread = {.kind = COL_SPREAD, .type = type_without_categories(type), .rows = rows};
     spread.a = status == DK_OK ? col_intern(dk->expressions, &literal) : NULL;
-    return spread.a ? col_intern(dk->expressions, &spread) : NULL;
+    const struct col *column = spread.a ? col_intern(dk->expressions, &spread) : NULL;
+    return column && cast_column(dk, column, type, &column, NULL) == DK_OK ? column : NULL;
 }
 
 bool column_is_missing(const struct col *column)

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/arena.h"
-#include "column/kernels/elementwise/binary.h"
 #include "column/kernels/sort/ordering.h"
 #include "column/table.h"
 #include "frame/expr/beside.h"
@@ -19,6 +18,7 @@
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
 #include "column/logical/types.h"
+#include "frame/expr/types.h"
 
 static dk_status emit_concat(struct regroup_job *job)
 {
@@ -76,37 +76,6 @@ struct concat {
     bool relabels; /* not all have labels of that type */
 };
 
-/* The type that holds the values of both.   False: there is none but pandas' object. */
-static bool common_type(dk_type a, dk_type b, dk_type *out)
-{
-    if (type_is_logical(a) || type_is_logical(b))
-        return (*out = logical_common_type(a, b)) != DK_TYPE_COUNT;
-    if (a != b && (type_is_foreign(a) || type_is_foreign(b)))
-        return false;
-    if (a != b && (type_plain(a) != a || type_plain(b) != b)) {
-        bool is_there = common_type(type_plain(a), type_plain(b), out);
-        if (type_is_nullable(a) || type_is_nullable(b))
-            *out = type_with_na(*out);
-        if (type_is_date(a) && type_is_date(b))
-            *out = DATE_TYPE;
-        if (type_is_arrow(a) || type_is_arrow(b))
-            *out = type_with_arrow(*out);
-        return is_there;
-    }
-    bool are_words = (a == DK_TEXT || a == DK_CATEGORY) && (b == DK_TEXT || b == DK_CATEGORY);
-    *out = a;
-    if (a == b)
-        return true;
-    if (times_are_alike(a, b)) {
-        *out = type_of_times(a, b);
-        return type_zone(a) == type_zone(b);
-    }
-    *out = are_words ? DK_TEXT : DK_FLOAT64;
-    if (type_is_number(a) && type_is_number(b))
-        *out = binary_common(a, b);
-    return are_words || (type_is_number(a) && type_is_number(b));
-}
-
 /* The place of a column in a frame, or -1; series are put under one another whatever they are
  * called. */
 static int32_t find_in(const struct concat *concat, int32_t frame, int32_t column)
@@ -160,13 +129,12 @@ static dk_status find_names(struct concat *concat, dk_error *err)
     return DK_OK;
 }
 
-static dk_status add_type(dk_type *type, dk_type more, const char *what, const char *name,
-                          dk_error *err)
+static dk_status add_type(dk_context *dk, dk_type *type, dk_type more, const char *what,
+                          const char *name, dk_error *err)
 {
     dk_type had = *type;
-    if (had == DK_TYPE_COUNT)
-        *type = more;
-    else if (!common_type(had, more, type))
+    *type = had == DK_TYPE_COUNT ? more : type_common(dk, had, more, COMBINE_VALUES);
+    if (*type == DK_TYPE_COUNT)
         return error_set(err, DK_ETYPE,
                          "concat: %s%s is %s in one frame and %s in another: convert one of them "
                          "with astype()",
@@ -179,7 +147,7 @@ static dk_status add_type(dk_type *type, dk_type more, const char *what, const c
 static dk_status add_types(struct concat *concat, int32_t column, bool of_missing, dk_error *err)
 {
     const char *name = concat->names[column];
-    dk_type *type = &concat->types[column], common;
+    dk_type *type = &concat->types[column];
     for (int32_t k = 0; k < concat->count; k++) {
         int32_t at = find_in(concat, k, column);
         const struct col *values = at < 0 ? NULL : concat->frames[k].expression->columns[at];
@@ -187,9 +155,9 @@ static dk_status add_types(struct concat *concat, int32_t column, bool of_missin
             continue;
         if (!of_missing || *type == DK_TYPE_COUNT ||
             (!(type_is_decimal(*type) && type_is_float(values->type)) &&
-             common_type(*type, values->type, &common)))
-            DK_TRY(add_type(type, values->type, name ? "column " : "the column", name ? name : "",
-                            err));
+             type_common(concat->dk, *type, values->type, COMBINE_VALUES) != DK_TYPE_COUNT))
+            DK_TRY(add_type(concat->dk, type, values->type, name ? "column " : "the column",
+                            name ? name : "", err));
     }
     return DK_OK;
 }
@@ -206,8 +174,8 @@ static dk_status find_types(struct concat *concat, dk_error *err)
         DK_TRY(check_levels(concat->frames[0].expression->rows, concat->frames[k].expression->rows,
                             err));
     for (int32_t k = 0; k < concat->count && !concat->options->ignore_index; k++)
-        DK_TRY(add_type(&concat->index_type, concat->frames[k].expression->rows->index_type,
-                        "the index", "", err));
+        DK_TRY(add_type(concat->dk, &concat->index_type,
+                        concat->frames[k].expression->rows->index_type, "the index", "", err));
     for (int32_t k = 0; k < concat->count && !concat->options->ignore_index; k++)
         concat->relabels |= concat->frames[k].expression->rows->index_type != concat->index_type;
     return DK_OK;

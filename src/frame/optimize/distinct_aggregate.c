@@ -42,7 +42,8 @@ static bool counts_many_values(struct dag *dag, const struct col *aggregate)
     bool takes_any_type = dag->target->is_cluster && columns.count == 1;
     for (int32_t i = 0; i < columns.count; i++) {
         const struct col *col = columns.items[i];
-        if ((!takes_any_type && type_plain(col->type) != col->type) || !key_can_be_hashed(col))
+        if ((!takes_any_type && type_plain(col->type) != type_without_categories(col->type)) ||
+            !key_can_be_hashed(col))
             return false;
     }
     return columns.count <= ROW_KEY_MAX &&
@@ -170,8 +171,8 @@ bool is_set_of_keys(const struct dag_node *node)
         return false;
     for (int32_t i = 0; i < regroup->nkeys; i++) {
         const struct col *key = regroup->inputs[0]->columns[i];
-        if (type_plain(key->type) != key->type || type_is_float(key->type) ||
-            !key_can_be_hashed(key))
+        if (type_plain(key->type) != type_without_categories(key->type) ||
+            type_is_float(key->type) || !key_can_be_hashed(key))
             return false;
     }
     for (int32_t i = 0; i < node->outputs.count; i++) {

@@ -15,7 +15,7 @@ struct splitting {
 /* Folders do not record what backs a column. */
 dk_type folders_key_type(const struct col *key)
 {
-    return key->type == STRING_CATEGORY_TYPE ? DK_CATEGORY : type_without_arrow(key->type);
+    return type_base(key->type) == DK_CATEGORY ? DK_CATEGORY : type_without_arrow(key->type);
 }
 
 const struct view *folders_key(const struct write_plan *plan, const dk_table *table, size_t key)

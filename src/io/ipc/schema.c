@@ -98,7 +98,7 @@ static struct ipc_type time_type_of(struct arena *arena, struct flat_in *in, int
     return type;
 }
 
-static struct ipc_type decimal_type(struct arena *arena, struct flat_in *in, uint64_t parameters)
+static struct ipc_type read_decimal(struct arena *arena, struct flat_in *in, uint64_t parameters)
 {
     char format[64];
     int32_t digits = (int32_t)flat_int(in, parameters, 0, 4, 0);
@@ -174,7 +174,7 @@ static struct ipc_type find_type(struct arena *arena, struct flat_in *in, int64_
     case TYPE_DURATION:
         return time_type_of(arena, in, number, parameters);
     case TYPE_DECIMAL:
-        return decimal_type(arena, in, parameters);
+        return read_decimal(arena, in, parameters);
     case TYPE_FIXED_BINARY:
         return fixed_type(arena, in, parameters);
     case TYPE_INTERVAL:

@@ -14,6 +14,11 @@ dk_status hive_check_key(const char *name, dk_type type, dk_error *err)
 {
     if (!name || !*name)
         return error_set(err, DK_EINVAL, "partition_on: a key column needs a name: rename it");
+    if (type_family(type) == PERIOD_TYPE)
+        return error_set(err, DK_ETYPE,
+                         "partition_on: column '%s' has periods of several units, which cannot be "
+                         "folder names: convert them with dt.to_timestamp()",
+                         name);
     if (type_is_opaque(type) || type_is_bytes(type))
         return error_set(
             err, DK_ETYPE,

@@ -144,24 +144,6 @@ static const struct {
                    {1000, 6},
                    {1, 9}};
 
-bool hive_name_frequency(unsigned frequency, char out[HIVE_FREQUENCY_MAX])
-{
-    static const char *const simple[] = {"M", "D", "h", "min", "s", "ms", "us", "ns", "B"};
-    static const char months[] = "DECJANFEBMARAPRMAYJUNJULAUGSEPOCTNOV";
-    static const char days[] = "SUNMONTUEWEDTHUFRISAT";
-    if (frequency < FREQ_MONTH || frequency >= FREQ_END)
-        return false;
-    if (frequency < FREQ_YEAR)
-        (void)snprintf(out, HIVE_FREQUENCY_MAX, "%s", simple[frequency - FREQ_MONTH]);
-    else if (frequency < FREQ_WEEK)
-        (void)snprintf(out, HIVE_FREQUENCY_MAX, "%c-%.3s", frequency < FREQ_QUARTER ? 'Y' : 'Q',
-                       &months[(size_t)(frequency - FREQ_YEAR) % 12 * 3]);
-    else
-        (void)snprintf(out, HIVE_FREQUENCY_MAX, "W-%.3s",
-                       &days[(size_t)(frequency - FREQ_WEEK) * 3]);
-    return true;
-}
-
 /* 1970-01-01 was a Thursday, and is in week 1 of weeks that end on Sunday. */
 static int64_t first_day_of_week(unsigned frequency, int64_t ordinal)
 {

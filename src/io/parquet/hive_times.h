@@ -12,13 +12,8 @@ bool hive_parse_time_of_day(const char *string, int64_t *us);
 /* "2024-01-31 10:30:00+01:00", with a UTC offset if and only if `has_zone`. */
 bool hive_parse_timestamp(const char *string, bool has_zone, int64_t *ns);
 
-/* Periods are pandas' ordinals. `frequency` is the number in FREQUENCIES of
- * python/cdask/_carried.py, from 1. */
+/* Periods are pandas' ordinals. `frequency` is their period_listed_position(). */
 void hive_format_period(struct text *out, unsigned frequency, int64_t ordinal);
 bool hive_parse_period(const char *string, unsigned frequency, int64_t *ordinal);
-
-#define HIVE_FREQUENCY_MAX 8
-/* "M", "Q-DEC" ... False: there is no such frequency. */
-bool hive_name_frequency(unsigned frequency, char out[HIVE_FREQUENCY_MAX]);
 
 #endif

@@ -57,7 +57,7 @@ dk_status hive_format_value(struct text *out, dk_type type, const struct view *v
     else if (type == TIME_OF_DAY_TYPE)
         hive_format_time_of_day(out, view_int(values, row));
     else if (type_is_foreign(type))
-        hive_format_period(out, type_details(type), view_int(values, row));
+        hive_format_period(out, period_listed_position(type), view_int(values, row));
     else
         DK_TRY(format_plain(out, &value, err));
     return out->failed ? error_nomem(err) : DK_OK;
@@ -97,7 +97,7 @@ static bool parse_time(const char *string, dk_type type, int64_t *out)
     if (type == TIME_OF_DAY_TYPE)
         return hive_parse_time_of_day(string, out);
     if (type_is_foreign(type))
-        return hive_parse_period(string, type_details(type), out);
+        return hive_parse_period(string, period_listed_position(type), out);
     bool is_read = hive_parse_timestamp(string, type_zone(type) != 0, out);
     return is_read && *out % (type == DATE_TYPE ? NS_PER_DAY : type_unit_ns(type)) == 0;
 }
@@ -158,22 +158,16 @@ dk_status hive_parse_value(struct word string, dk_type type, struct vec *out)
 
 void hive_format_type(struct text *out, dk_type type)
 {
-    char frequency[HIVE_FREQUENCY_MAX];
     text_puts(out, logical_type_name(type).text);
-    if (type_is_foreign(type) && hive_name_frequency(type_details(type), frequency))
-        text_printf(out, "[%s]", frequency);
+    if (period_listed_name(type))
+        text_printf(out, "[%s]", period_listed_name(type));
 }
 
 /* `details` are what follows "period[". */
 static dk_type parse_period_type(const char *details)
 {
-    char frequency[HIVE_FREQUENCY_MAX];
-    for (unsigned i = 1; hive_name_frequency(i, frequency); i++) {
-        size_t length = strlen(frequency);
-        if (strncmp(details, frequency, length) == 0 && strcmp(details + length, "]") == 0)
-            return (dk_type)(DK_INT64 | CARRIED | i << 16);
-    }
-    return DK_TYPE_COUNT;
+    size_t length = strcspn(details, "]");
+    return strcmp(details + length, "]") == 0 ? period_listed_type(details, length) : DK_TYPE_COUNT;
 }
 
 dk_type hive_parse_type(const char *name)

@@ -8,9 +8,11 @@ from ..._conversion import _arrow, _axes, _carried, _logical, _nested
 from ..._conversion._date32 import with_day_counts
 from ..._binding._lifetime import Lazy
 from ..._support._pandas_versions import is_str
+from ..._conversion._type_info import is_categorical
 from ..._conversion._uuids import with_uuids
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._types._carried_labels import type_of_labels, with_type_of_labels
+from .._types._categories import with_categories
 from .._types._nullable import plain, types_of, with_types
 
 KEPT_AS_OBJECTS = ("integer", "integer-na", "floating", "mixed-integer-float", "datetime", "datetime64", "timedelta", "timedelta64")
@@ -120,7 +122,7 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     table = _arrow.table(with_day_counts(plain(data, types), types))
     wrap = new_series if isinstance(data, pd.Series) else new_frame
     made = with_types(cut(table, 1 if npartitions is None else npartitions, wrap), types)
-    made = with_known_missing(made, data)
+    made = with_known_missing(with_categories_as_in(made, data), data)
     made = made if labels is None else with_type_of_labels(made, labels)
     made = made if chunksize is None else in_full_chunks(made, data.index, chunksize)
     made = _axes.with_columns_like(made, data.columns) if data.ndim == 2 else made
@@ -180,9 +182,18 @@ def object_types(data):
     return {name: _carried.OBJECTS for name, column in columns_with(data, pd.api.types.is_object_dtype) if stays(column)}
 
 
+def with_categories_as_in(rows, data):
+    if data.ndim == 1:
+        return with_categories(rows, data.dtype) if isinstance(data.dtype, pd.CategoricalDtype) else rows
+    if not any(map(is_categorical, rows._kinds())):
+        return rows
+    return rows._assigned({name: with_categories(rows[name], of) for name, of in zip(rows._names(), data.dtypes)
+                           if isinstance(of, pd.CategoricalDtype) and data.columns.is_unique})
+
+
 def with_known_missing(rows, data):
     """Lazy `rows` of `data`. Columns without any value become literals, which take the type of other columns in concat()."""
-    if data.ndim == 2 and not data.columns.is_unique or len(data) and not pd.isna(data.iloc[:1].to_numpy()).any():
+    if data.ndim == 2 and not data.columns.is_unique or len(data) and not data.iloc[:1].isna().to_numpy().any():
         return rows
     frame = rows if data.ndim == 2 else rows.to_frame("0")
     columns = [data] if data.ndim == 1 else [column for _, column in data.items()]

@@ -6,8 +6,8 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi
 from ..._binding._warnings import advise
+from ..._conversion._type_info import is_categorical
 from .._expression._kinds import SeriesBase
 from ._arguments import operand
 from ._native import made_of
@@ -15,7 +15,7 @@ from ._native import made_of
 
 def is_integer_key(column: Any) -> bool:
     """The library orders no other categories beside a number."""
-    if not isinstance(column, SeriesBase) or column._kinds()[0] & 0xff != _abi.DK_CATEGORY:
+    if not isinstance(column, SeriesBase) or not is_categorical(column._kinds()[0]):
         return False
     try:
         made_of("lt", column, [operand(0)])
@@ -25,7 +25,7 @@ def is_integer_key(column: Any) -> bool:
 
 
 def categorical_columns(rows: Any) -> list[Any]:
-    places = [i for i, kind in enumerate(rows._kinds()) if kind & 0xff == _abi.DK_CATEGORY]
+    places = [i for i, kind in enumerate(rows._kinds()) if is_categorical(kind)]
     return [rows if rows.ndim == 1 else rows[rows._names()[i]] for i in places]
 
 

@@ -13,8 +13,7 @@ from ..._conversion import _arrow, _labels
 from ..._support._pandas_versions import STR
 from .._expression._index_levels import LENGTH, levels_of, split_levels, with_levels_described
 from .._expression._kinds import new_series
-from .._types._categories import dtype_of, is_ordered
-from ._arguments import operand
+from .._types._categories import dtype_of, in_order_like  # noqa: F401
 from ._from_memory import from_pandas
 from ._native import made_of
 
@@ -50,16 +49,6 @@ def encoded(dtype: pd.CategoricalDtype) -> bytes:
     for byte, escaped in ESCAPES:
         encoding = encoding.replace(byte, escaped)
     return (ORDERED if dtype.ordered else UNORDERED) + encoding
-
-
-def in_order_like(aggregate: Any, column: Any) -> Any:
-    """First or last values of `column`, with its categories if these are ordered. An aggregate has only the values, and the
-    library gives categories to a part of a row key."""
-    if not is_ordered(column):
-        return aggregate
-    key = made_of("row_key_with_missing", aggregate, [])
-    operands = [operand(one) for one in (0, "category", encoded(dtype_of(column)).decode())]
-    return made_of("row_key_part", key, operands).rename(aggregate.name)
 
 
 def categories_of_levels(frame: Any) -> dict[int, pd.CategoricalDtype]:

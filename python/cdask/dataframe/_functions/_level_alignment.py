@@ -7,6 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
+from ..._conversion._dtypes import knows_categories
 from .._calls._level_words import categories_of_levels, with_known_categories
 from .._calls._same_rows import (
     columns_of,
@@ -154,7 +155,7 @@ def with_categories_of(joined: Any, sides: list[Any]) -> Any:
     if has_categorical_index(joined) or not all(map(has_categorical_index, sides)):
         return joined
     first, *others = (dtype_of(side.index.to_series()) for side in sides)
-    if all(other == first for other in others) and first.ordered:
+    if all(other == first for other in others) and (first.ordered or all(knows_categories(one._index_type) for one in sides)):
         return with_labels(joined, lambda labels: labels.astype("category").astype(first)).sort_index()
     if all(one.categories.inferred_type in ("string", "empty") for one in (first, *others)):
         return joined

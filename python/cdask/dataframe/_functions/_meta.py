@@ -11,6 +11,8 @@ from ... import _abi, _tasks
 from ..._binding import _lifetime
 from ..._computing import _collections, _replay
 from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion._dtypes import REAL_CATEGORIES, has_real_categories, lists_categories, whole_type
+from ..._conversion._extensions import Extension, is_extension
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._support._pandas_versions import is_str
 from ..._binding._warnings import advise
@@ -20,6 +22,8 @@ from .._types._nullable import as_for_user, types_of
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
             "M": pd.to_datetime(["2000-01-01", "2000-01-02"]),
             "m": pd.to_timedelta(["1D", "2D"])}
+MADE_UP = pd.Index(["foo"])  # in place of unknown categories
+UNKNOWN_IN_DASK = "__UNKNOWN_CATEGORIES__"
 WIDER = {np.dtype("float16"): "float32", np.dtype("M8"): "M8[ns]", np.dtype("m8"): "m8[ns]", np.dtype("U"): "str"}
 
 
@@ -27,6 +31,11 @@ def example(dtype, index=None):
     """Two dummy values of a type."""
     if isinstance(dtype, np.dtype) and dtype.kind in "biuf" and not dtype.metadata:
         return pd.Series(np.array(EXAMPLES[dtype.kind], dtype), index, copy=False)
+    if isinstance(dtype, pd.CategoricalDtype):
+        dtype = pd.CategoricalDtype(dtype.categories if lists_categories(dtype) else MADE_UP, dtype.ordered)
+        return pd.Series(pd.Categorical.from_codes([0 if len(dtype.categories) else -1] * 2, dtype=dtype), index)
+    if is_extension(dtype):
+        return Extension.of(dtype).missing(2).set_axis(range(2) if index is None else index)
     if _logical.is_bytes(dtype):
         return _logical.restored(pd.Series([b"a" * 16, b"b" * 16], index), dtype)
     if _logical.is_wide(dtype):
@@ -66,10 +75,10 @@ def example_index(frame):
     return pd.Index(labels, name=None if name is None else _labels.label_of(name.decode()))
 
 
-def without_words(rows):
+def without_words(rows, keeps_real=False):
     """An example without rows and without the categories that were made up for it, of which no result may know."""
     def emptied(values):
-        is_one = isinstance(values.dtype, pd.CategoricalDtype)
+        is_one = isinstance(values.dtype, pd.CategoricalDtype) and not (keeps_real and has_real_categories(values.dtype))
         return pd.Categorical([], [], ordered=values.dtype.ordered) if is_one else values
     rows = rows.iloc[:0]
     index = rows.index
@@ -161,7 +170,7 @@ def types_behind_object(meta, lazies, call):
             found = call.run(rows())
             found = found if isinstance(found, (pd.DataFrame, pd.Series)) else pd.Series([found])
             return {name: _carried.OBJECTS if _carried.is_carried(of) else of for name, of in types_of(found).items()
-                    if name in unclear}
+                    if name in unclear and not lists_categories(of)}
     return {}
 
 
@@ -170,7 +179,8 @@ def example_of_schema(lazy):
     if not hasattr(lazy, "partitions"):
         return lazy._example()
     index = example_index(lazy._frame)
-    columns = [pd.Series([["a"], ["b"]], index) if _carried.is_objects(of) else example(of, index) for of in lazy._types()]
+    columns = [pd.Series([["a"], ["b"]], index) if _carried.is_objects(of) and not is_extension(of) else example(of, index)
+               for of in map(whole_type, lazy._kinds())]
     if lazy.ndim == 1:
         return columns[0].rename(lazy.name)
     return pd.DataFrame({i: column.array for i, column in enumerate(columns)}, index).set_axis(lazy.columns, axis=1)
@@ -227,5 +237,9 @@ def as_described(meta, name=None):
     """The same of the argument `meta=`: (name, dtype), a dict or iterable of such pairs, a dtype, or an example. A Series that is
     described by a dtype alone is called `name`."""
     if dtype_named(meta) is not None:
-        return empty_column(meta, name)
-    return as_meta(list(meta) if isinstance(meta, (Iterator, ItemsView)) else meta)
+        meta = empty_column(meta, name)
+    meta = as_meta(list(meta) if isinstance(meta, (Iterator, ItemsView)) else meta)
+    for dtype in filter(lists_categories, [meta.dtype] if meta.ndim == 1 else meta.dtypes):
+        if len(listed := dtype.categories) and listed is not MADE_UP and UNKNOWN_IN_DASK not in listed[:1].tolist():
+            REAL_CATEGORIES[id(listed)] = listed
+    return meta

@@ -7,6 +7,8 @@ import pandas as pd
 
 from ... import _abi, _tasks
 from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion._dtypes import knows_categories, lists_categories
+from ..._conversion._extensions import is_extension
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
 from .._calls._hive_keys import beside_values
 from .._expression._kinds import RowsBase, SeriesBase
@@ -15,7 +17,7 @@ from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._translation._conditions import native
 from .._types._arrow_backed import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
-from .._types._categories import dtype_of
+from .._types._categories import dtype_of, with_categories
 from .._types._nullable import is_arrow_date, is_nullable, with_types
 from ._logical_columns import cast_natively, cast_to_wide, is_parsed_as_times, parsed_as_wide
 from ._object_keys import as_objects, has_objects
@@ -23,7 +25,7 @@ from ._object_keys import as_objects, has_objects
 
 def is_cast_here(of, dtype):
     """Whether the library casts values of the type `of` as pandas does, which else knows days, categories and whole floats."""
-    if _carried.is_carried(of) or _carried.is_carried(dtype) or has_words(dtype) or is_arrow_date(dtype):
+    if _carried.is_carried(of) or _carried.is_carried(dtype) or knows_categories(dtype) or is_arrow_date(dtype):
         return False
     if of.kind != "M" and isinstance(pd.api.types.pandas_dtype(dtype), pd.DatetimeTZDtype):
         return False  # what has no zone is meant as in that one
@@ -71,6 +73,15 @@ def is_named(dtype, of):
     return isinstance(found, np.dtype) and found == of and not found.metadata
 
 
+def carried_dtype_named(dtype):
+    """The dtype for the name of a period or an extension type; anything else as it is."""
+    try:
+        found = pd.api.types.pandas_dtype(dtype)
+    except TypeError:
+        return dtype
+    return found if is_extension(found) or isinstance(found, pd.PeriodDtype) else dtype
+
+
 def dense(dtype):
     """The library has no sparse columns, so these get the type of their values."""
     is_sparse = isinstance(dtype, pd.SparseDtype) or isinstance(dtype, str) and dtype.startswith("Sparse")
@@ -94,7 +105,7 @@ def plain_target(dtype):
 
 
 def is_unknown_category(dtype):
-    return str(dtype) == "category" and not has_words(dtype)
+    return str(dtype) == "category" and not knows_categories(dtype)
 
 
 class CategoriesOfObjects(Method):
@@ -120,11 +131,6 @@ class DecimalsOfObjects:
 def rounded_to_half(column):
     """astype("float16"), in the next wider type that the library has."""
     return column.astype("float16").astype("float32")
-
-
-def has_words(dtype):
-    """Whether it says which categories there are."""
-    return isinstance(dtype, pd.CategoricalDtype) and dtype.categories is not None
 
 
 def is_nullable_integer(dtype):
@@ -165,7 +171,7 @@ class Casting(RowsBase):
             compute time.
         """
         if not hasattr(dtype, "items"):
-            dtype = dense(dtype)
+            dtype = dense(carried_dtype_named(dtype))
             if is_named(dtype, "object") or is_named(dtype, "float16"):
                 if not isinstance(self, SeriesBase):
                     return self.astype(dict.fromkeys(self._names(), dtype))
@@ -195,19 +201,26 @@ class Casting(RowsBase):
                                for name, of in dtype.items()})
 
     def _cast(self, dtype):
+        if not isinstance(self, SeriesBase):
+            if any(map(lists_categories, self._types())):
+                return self.astype(dict.fromkeys(self._names(), dtype))
+        elif knows_categories(dtype):
+            return self._cast_to_categories(dtype)
+        elif lists_categories(self.dtype) and is_unknown_category(dtype):
+            return self._like(_abi.dk_astype(self._frame, self._kinds()[0]))
         if all(is_cast_here(of, dtype) for of in self._types()):
             return self._like(_abi.dk_astype(self._frame, _arrow.kind_of(dtype)))
         if not isinstance(self, SeriesBase):
             return self.astype(dict.fromkeys(self._names(), dtype))
         if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
-            if _logical.is_decimal(self.dtype) and has_words(dtype):
-                raise TypeError(f"column {self.name!r}: categories cannot be decimals: convert them with astype(str) first")
             if (has_objects(self) or _logical.is_decimal(self.dtype)) and is_unknown_category(dtype):
                 return rowwise(CategoriesOfObjects(None, "astype"), self)
             if has_objects(self) and (wanted := plain_target(dtype)) is not None:
                 return converted(self, dtype, pd.Series(dtype=wanted, name=self.name))
             if has_objects(self) and isinstance(dtype, pd.ArrowDtype) and _logical.is_decimal(dtype):
                 return rowwise(DecimalsOfObjects(dtype), self, meta=pd.Series(dtype=dtype, name=self.name))
+            if is_extension(dtype):
+                return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
             made = cast_natively(self, dtype)
             return converted(self, _carried.plain_dtype(dtype)) if made is None else made
         if _arrow.is_dates(self.dtype) and _arrow.plain_kind_of(dtype) == _abi.DK_TEXT:
@@ -218,4 +231,12 @@ class Casting(RowsBase):
         dtype = pd.api.types.pandas_dtype(dtype)
         if self._kinds()[0] in (_abi.DK_FLOAT32, _abi.DK_FLOAT64) and dtype.name.startswith("Int"):
             return floats_as_integers(self, dtype)
-        return converted(beside_values(self, dtype.categories) if has_words(dtype) else self, dtype, pd.Series(dtype=dtype, name=self.name))
+        return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
+
+    def _cast_to_categories(self, dtype):
+        if knows_categories(self.dtype):
+            dtype = self.dtype.update_dtype(dtype)
+            if dtype == self.dtype:  # pandas keeps the order of unordered categories then
+                return self._cast("category")
+        made = converted(beside_values(self, dtype.categories), dtype, pd.Series(dtype=dtype, name=self.name))
+        return with_categories(made, dtype, _abi.DK_CATEGORIES_RECODED if self.dtype == "category" else _abi.DK_CATEGORIES_PRESENT)

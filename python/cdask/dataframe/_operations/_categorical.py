@@ -5,13 +5,16 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
+from ... import _abi
 from ..._binding._ignored import warn_of_unused
+from ..._computing._collections import compute
+from ..._conversion._dtypes import knows_categories
 from ..._support._absent import missing
-from .._calls._hive_keys import beside_categories
+from .._calls._hive_keys import beside_categories, is_integer_key
 from .._calls._lookup_tables import looked_up
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
-from .._types._categories import as_values, is_ordered
+from .._types._categories import as_values, is_ordered, with_categories
 from ._pivot import values_of
 
 if TYPE_CHECKING:
@@ -21,16 +24,24 @@ if TYPE_CHECKING:
 class Coded:
     """A method of pandas' accessor, called with a partition whose categories are those of all."""
 
-    def __init__(self, name: str, categories: pd.Index) -> None:
-        self.name, self.categories, self.__name__ = name, categories, name
+    def __init__(self, name: str, dtype: pd.CategoricalDtype) -> None:
+        self.name, self.dtype, self.__name__ = name, dtype, name
 
     def __call__(self, column: pd.Series, *args: Any, **kwargs: Any) -> pd.Series:
-        column = column.cat.set_categories(self.categories, ordered=column.cat.ordered)
+        column = column.cat.set_categories(self.dtype.categories, ordered=self.dtype.ordered)
         return Method("cat", self.name)(column, *args, **kwargs)
 
 
+def with_computed_categories(columns: list[Series]) -> list[Series]:
+    """The columns with known categories, of one computation. Hive keys stay as they are, so that they still match numbers."""
+    unknown = [i for i, one in enumerate(columns) if one.dtype == "category" and not knows_categories(one.dtype)
+               and not is_integer_key(one)]
+    found = dict(zip(unknown, compute(*(columns[i].unique() for i in unknown))))
+    return [with_categories(one, found[i].dtype, _abi.DK_CATEGORIES_RECODED) if i in found else one for i, one in enumerate(columns)]
+
+
 class Categories:
-    """The accessor `series.cat`. The categories are found by computing the column.
+    """The accessor `series.cat`. Categories that the dtype does not have are found by computing the column.
 
     Follows :attr:`pandas.Series.cat`.
     """
@@ -46,8 +57,8 @@ class Categories:
 
     @property
     def categories(self) -> pd.Index:
-        """All categories, which are computed now."""
-        return values_of(self._series)
+        """All categories, which are computed now unless the dtype has them."""
+        return self._series.dtype.categories if knows_categories(self._series.dtype) else values_of(self._series)
 
     @property
     def ordered(self) -> bool:
@@ -62,7 +73,7 @@ class Categories:
         return looked_up(self._series, keys, keys.codes).rename(None)  # type: ignore[no-any-return]
 
     def as_known(self, **kwargs: Any) -> Series:
-        """Returns the series unchanged, because categories are always known.
+        """Returns the series with its categories in its dtype. They are computed now, unless it has them.
 
         Parameters
         ----------
@@ -74,9 +85,22 @@ class Categories:
         Series
         """
         warn_of_unused("as_known", kwargs)
-        return self._series
+        return with_computed_categories([self._series])[0]
 
-    as_unknown = as_known
+    def as_unknown(self, **kwargs: Any) -> Series:
+        """Returns the series unchanged, because its categories can always be asked for.
+
+        Parameters
+        ----------
+        **kwargs
+            Ignored.
+
+        Returns
+        -------
+        Series
+        """
+        warn_of_unused("as_unknown", kwargs)
+        return self._series
 
     def _values(self) -> Series:
         """The column as the values that its categories are."""
@@ -100,10 +124,11 @@ class Categories:
                 series := beside_categories(self._series, given)) is not self._series:
             return series.cat._made(name, *args, **kwargs)  # type: ignore[no-any-return]
         categories = self.categories
-        example = pd.Series(pd.Categorical(categories[[0, 0]] if len(categories) else [None, None], categories),
+        example = pd.Series(pd.Categorical(categories[[0, 0]] if len(categories) else [None, None], categories, self.ordered),
                             name=self._series.name)
-        call = Coded(name, categories)
-        return rowwise(call, self._series, *args, meta=call(example, *args, **kwargs), **kwargs)
+        call = Coded(name, example.dtype)
+        meta = call(example, *args, **kwargs)
+        return with_categories(rowwise(call, self._series, *args, meta=meta, **kwargs), meta.dtype)  # type: ignore[no-any-return]
 
     def __getattr__(self, name: str) -> Any:
         if name in METHODS.split():

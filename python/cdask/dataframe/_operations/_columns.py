@@ -16,6 +16,8 @@ from .._expression._index_levels import with_labels
 from .._functions._mapped import divided
 from .._support._earlier_calls import OF_SERIES_RENAME, also_as
 from .._support._in_place import in_place
+from .._types._arrow_backed import arrow_dtype, dtype_of_name
+from ._categorical import with_computed_categories
 from ._places import by_place
 
 
@@ -56,6 +58,10 @@ def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
         if missing:
             raise KeyError(f"{list(missing)} not found in axis")
     return rows[~is_named]
+
+
+def names_arrow_type(dtypes: Any) -> bool:
+    return any(isinstance(dtype_of_name(one), pd.ArrowDtype) for one in (dtypes if pd.api.types.is_list_like(dtypes) else [dtypes]))
 
 
 def with_own_strings(dtypes: Any) -> Any:
@@ -194,7 +200,12 @@ class Columns(Collection):
         DataFrame
         """
         rows: Any = self
-        return rows[list(rows._example().select_dtypes(with_own_strings(include), with_own_strings(exclude)).columns)]
+        example = rows._example()
+        if names_arrow_type(include) or names_arrow_type(exclude):  # which `dtypes` does not show
+            for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):
+                if dtype is not None:
+                    example.isetitem(i, pd.array([None] * len(example), dtype))
+        return rows[list(example.select_dtypes(with_own_strings(include), with_own_strings(exclude)).columns)]
 
     def filter(self, items: Any = None, like: str | None = None, regex: str | None = None, axis: Any = None) -> Any:
         """Selects columns by name, substring or regular expression.
@@ -329,14 +340,14 @@ class Columns(Collection):
         return rows[key] if set(_labels.listed(key)) <= set(self._names()) else default
 
     def categorize(self, columns: Any = None, index: Any = None, split_every: Any = None) -> Any:
-        """Converts string columns to categoricals.
+        """Converts string columns to categoricals. Their categories are computed now, so that `dtypes` has them.
 
         Follows :meth:`dask.dataframe.DataFrame.categorize`.
 
         Parameters
         ----------
         columns : str or list of str, optional
-            The columns to convert. Default: all string columns.
+            The columns to convert. Default: all string and categorical columns.
         index : bool, optional
             Whether to convert the index too. A categorical index has unknown divisions, and `loc` cannot look up its values.
         split_every
@@ -347,10 +358,10 @@ class Columns(Collection):
         DataFrame
         """
         if columns is None:
-            columns = [name for name, of in zip(self._names(), self._types()) if is_str(of)]
+            columns = [name for name, of in zip(self._names(), self._types()) if is_str(of) or of == "category"]
         rows: Any = self
         columns = _labels.listed(columns)
-        made = rows.astype(dict.fromkeys(columns, "category")) if columns else rows
+        made = rows._assigned(dict(zip(columns, with_computed_categories([rows[name].astype("category") for name in columns]))))
         return made.set_index(made.index.to_series().astype("category"), sort=False) if index else made
 
     def squeeze(self, axis: Any = None) -> Any:

@@ -21,16 +21,15 @@ from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._rowwise import by_position, rowwise
 from .._types._arrow_backed import kinds_of
-from .._types._categories import as_values_unless_equal
+from .._types._categories import as_values, as_values_unless_equal, dtype_of
 from .._types._integers import with_exact_columns, with_exact_indexes
 from ._dask_collections import own_rows
-from ._nested_columns import with_one_nested_type
-from ._object_keys import are_alike, as_objects, have_common_type
+from ._object_keys import as_objects, have_common_type
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,
            ignore_order: bool = False, interleave_partitions: bool = False, *, ignore_index: bool = False,
-           sort: bool = False) -> Any:
+           sort: bool = False, keys: Iterable[Any] | None = None) -> Any:
     """Concatenates dataframes or series, vertically or side by side.
 
     With ``axis=0``, each input keeps its partitions. With ``axis=1``, the rows are aligned on the index. Unless the inputs derive
@@ -63,6 +62,8 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         Whether to renumber the rows from 0, or with ``axis=1`` the columns.
     sort : bool
         Whether to sort the columns by name, or with ``axis=1`` the rows by the index.
+    keys : list, optional
+        A label for each input. They become the outer level of the index, or with ``axis=1`` of the column labels.
 
     Returns
     -------
@@ -78,6 +79,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     refuse("concat", {"axis": axis}, axis=(0, 1, "index", "columns"))
     if isinstance(dfs, (FrameBase, SeriesBase)) or hasattr(dfs, "keys") or not pd.api.types.is_list_like(dfs):
         raise TypeError("dfs must be a list of DataFrames/Series objects")
+    dfs = list(dfs)
     given = [own_rows(one) for one in dfs if one is not None]
     if not given:
         raise ValueError("No objects to concatenate")
@@ -86,6 +88,16 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
             refuse_lazy(one, "concat()")
             raise TypeError(f"concat(): a {type(one).__name__} is in the list: only DataFrames and Series can be concatenated")
     side_by_side = axis in (1, "columns")
+    if not side_by_side and len({one.ndim for one in given}) > 1:
+        given = [one.to_frame(0 if one.name is None else one.name) if one.ndim == 1 else one for one in given]
+    if keys is not None and not ignore_index:
+        if len(keys := list(keys)) != len(dfs):
+            raise ValueError(f"The length of the keys ({len(keys)}) must match the length of the objects to concatenate ({len(dfs)})")
+        keys = [key for key, one in zip(keys, dfs) if one is not None]
+        if side_by_side:
+            labels = pd.concat([operand(one)._meta.reset_index(drop=True) for one in given], axis=1, keys=keys).columns
+            return concat(given, axis, join, sort=sort)._renamed(list(labels))
+        given = [with_outer_level(operand(one), key) for one, key in zip(given, keys)]
     if ignore_order and not side_by_side and len(given) > 1:
         given = with_united_categories([operand(one) for one in given])
     if side_by_side and (ignore_index or sort):
@@ -96,7 +108,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         made = concat(given, axis, join, ignore_index=ignore_index)
         return made[sorted(made._names(), key=lambda name: (isinstance(name, str), name))] if made.ndim == 2 else made
     lazy = [operand(one) for one in given]
-    lazy = with_own_names(lazy) if side_by_side else with_exact_integers(with_equal_categories(with_one_nested_type(lazy)))
+    lazy = with_own_names(lazy) if side_by_side else with_exact_integers(with_equal_categories(lazy))
     if not side_by_side and not ignore_index and have_other_levels(lazy):
         return by_levels_as_columns(lazy, join)
     if side_by_side and join == "outer":
@@ -116,6 +128,15 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     return with_categories_of(made, lazy) if side_by_side and join == "outer" else made
 
 
+def with_outer_level(rows: Any, key: Any) -> Any:
+    """The rows with `key` before their index values. A tuple gives several levels."""
+    if rows.ndim == 1:
+        return with_outer_level(rows.to_frame("0"), key)["0"].rename(rows.name)
+    outer, inner = key if isinstance(key, tuple) else (key,), levels_of(rows)
+    levels = {f"\x7fkey{i}": level for i, level in enumerate([*outer, *inner])}
+    return rows._assigned(levels).set_index(list(levels)).rename_axis([None] * len(outer) + [level.name for level in inner])
+
+
 def native_concat(frames: list[Any], side_by_side: bool = False, is_inner: bool = False, ignore_index: bool = False) -> Any:
     handles = (_abi.dk_frame * len(frames))(*(one._frame for one in frames))
     return _abi.dk_concat(handles, len(frames), ctypes.byref(_abi.dk_concat_options(side_by_side, is_inner, ignore_index)))
@@ -125,10 +146,9 @@ def with_object_columns(rows: list[Any]) -> list[Any]:
     """What is put under one another, with Python objects in the columns that have no common type."""
     if not any(hasattr(one, "columns") for one in rows):
         return rows if have_common_type(rows) else list(map(as_objects, rows))
-    rows = [one if hasattr(one, "columns") else one.to_frame() for one in rows]
-    types = [dict(zip(one._names(), one._types())) for one in rows]
+    types = [dict(zip(one._names(), one._kinds())) for one in rows]
     mixed = [name for name in dict.fromkeys(itertools.chain(*types))
-             if not are_alike([own[name] for own in types if name in own])
+             if len({own[name] for own in types if name in own}) > 1
              and not have_common_type([one[name] for one, own in zip(rows, types) if name in own])]
     return [one._assigned({name: as_objects(one[name]) for name in mixed if name in own}) for one, own in zip(rows, types)]
 
@@ -248,15 +268,21 @@ def with_united_categories(rows: list[Any]) -> list[Any]:
     return rows
 
 
+def stacked_values(column: Any) -> Any:
+    """A categorical column as its values. Intervals, periods and times of day become strings."""
+    has_objects = dtype_of(column).categories.inferred_type in ("mixed", "mixed-integer", "decimal", "bytes", "complex")
+    return as_objects(column) if has_objects else as_values(column)
+
+
 def of_one_kind(rows: list[Any], name: Any) -> list[Any]:
     names = [name] * len(rows)
-    return as_values_unless_equal(beside_columns(rows, names), names)
+    return as_values_unless_equal(beside_columns(rows, names), names, stacked_values)
 
 
 def with_equal_categories(rows: list[Any]) -> list[Any]:
     """What is put under one another, with words where categories differ."""
     if not all(hasattr(one, "columns") for one in rows):
-        return rows if any(hasattr(one, "columns") for one in rows) else of_one_kind(rows, None)
+        return of_one_kind(rows, None)
     types = [dict(zip(one._names(), one._types())) for one in rows]
     for name in {name for columns in types for name, dtype in columns.items() if isinstance(dtype, pd.CategoricalDtype)}:
         having = [i for i, columns in enumerate(types) if name in columns]

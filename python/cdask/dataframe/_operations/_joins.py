@@ -159,7 +159,6 @@ class Joining(Collection):
         for name, theirs in shared:
             convert = conversion_beside(ours[name].dtype, other[theirs].dtype)
             ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs], convert)
-            ours, other = with_bools_as_numbers([ours, other], [name, theirs])
             if how == "outer" and name == theirs:
                 ours, other = with_exact_columns([ours, other], name)
         if how == "outer" and left_index and right_index:
@@ -333,13 +332,6 @@ def shared_keys(rows: Any, other: Any, on: Keys, left_on: Keys, right_on: Keys, 
     pairs = zip(_labels.listed(on if left_on is None else left_on), _labels.listed(on if right_on is None else right_on))
     return [(left, right) for left, right in pairs if left in ours and right in theirs
             and (left == right or (rows[left].dtype == "category") != (other[right].dtype == "category"))]
-
-
-def with_bools_as_numbers(sides: list[Any], names: list[Any]) -> list[Any]:
-    """Both sides. A key of bools is one of 0 and 1 beside a key of numbers."""
-    types = [rows._types()[rows._names().index(name)] for rows, name in zip(sides, names)]
-    return [rows._assigned({name: rows[name].astype(other)}) if own == "bool" and other.kind in "iuf" else rows
-            for rows, name, own, other in zip(sides, names, types, reversed(types))]
 
 
 def are_numbers_and_strings(*types: Any) -> bool:

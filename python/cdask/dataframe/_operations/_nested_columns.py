@@ -12,7 +12,6 @@ from ..._conversion import _arrow, _carried, _nested
 from .._calls._arguments import label_list, operand
 from .._calls._native import made_of
 from .._calls._same_rows import side_by_side
-from .._functions._rowwise import rowwise
 from .._types._arrow_backed import backed_dtype, kinds_of
 from .._types._nullable import is_nullable
 
@@ -32,27 +31,6 @@ def with_arrow_nested(rows: Any) -> Any:
     """The frame, with Arrow-backed dtypes for its nested columns."""
     names = [name for name, kind in zip(rows._names(), kinds_of(rows)) if _nested.is_kind(kind)]
     return rows.assign(**{name: with_suffix(rows[name], _nested.ARROW) for name in names}) if names else rows
-
-
-def as_objects(column: Any) -> Any:
-    """A nested column as one of Python's objects, which may be of any type."""
-    return rowwise(_nested.exact_objects, column, meta=pd.Series([["a"]], name=column.name))
-
-
-def with_one_nested_type(frames: list[Any]) -> list[Any]:
-    """What is concatenated, with objects in place of nested columns whose types differ."""
-    def column(rows: Any, name: Any) -> Any:
-        return rows if rows.ndim == 1 else rows[name]
-
-    are_series = all(rows.ndim == 1 for rows in frames)
-    kinds = [dict(zip([None] if are_series else rows._names(), kinds_of(rows))) for rows in frames]
-    differing = {name for own in kinds for name, kind in own.items()
-                 if _nested.is_kind(kind) and any(other.get(name, kind) != kind for other in kinds)}
-    made = []
-    for rows, own in zip(frames, kinds):
-        objects = {name: as_objects(column(rows, name)) for name in own if name in differing and _nested.is_kind(own[name])}
-        made.append(rows if not objects else rows._assigned(objects) if rows.ndim == 2 else objects.popitem()[1])
-    return made
 
 
 # ---- explode ----

@@ -17,7 +17,7 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._binding._warnings import advise
-from ..._conversion import _arrow, _carried, _nested, _objects
+from ..._conversion import _carried, _nested, _objects
 from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
 from .._calls._native import made_of
@@ -96,11 +96,6 @@ def have_common_type(columns: list[Any]) -> bool:
     except TypeError:
         return False
     return True
-
-
-def are_alike(types: list[Any]) -> bool:
-    """A quick test that columns of these dtypes need no conversion to objects."""
-    return len(set(map(_arrow.kind_of, types))) == 1
 
 
 # ---- an index of objects ----

@@ -15,6 +15,7 @@ from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._support._typed import with_columns
+from .._types._categories import with_categories
 from ._melt import melted
 from ._nested_columns import exploded_rows, is_exploded_natively
 from ._pivot import pivot, pivot_table, values_of
@@ -156,8 +157,10 @@ def cut(x: Series, bins: int | Sequence[float], right: bool = True, labels: Any 
         ends = pd.Series([x.min().compute(), x.max().compute()])
         _, bins = pd.cut(ends, bins, right=right, retbins=True, include_lowest=include_lowest)
     meta = pd.Series(dtype="int64", name=x.name) if labels is False else None
-    return rowwise(place_in_bins, x, list(bins), right=right, labels=labels, precision=precision,  # type: ignore[arg-type]
-                   include_lowest=include_lowest, meta=meta)
+    options: Any = {"bins": list(bins), "right": right, "labels": labels, "precision": precision,  # type: ignore[arg-type]
+                    "include_lowest": include_lowest}
+    made = rowwise(place_in_bins, x, meta=meta, **options)
+    return made if labels is False else with_categories(made, place_in_bins(x._example(), **options).dtype)
 
 
 def qcut(x: Series, q: int | Sequence[float], labels: Any = None, retbins: bool = False, precision: int = 3,

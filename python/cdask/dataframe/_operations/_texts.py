@@ -7,7 +7,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _labels
-from ..._conversion._arrow import STRING_CATEGORY
+from ..._conversion._type_info import has_nullable_categories
 from ..._support._absent import missing
 from ..._support._pandas_versions import holds_strings
 from .._expression._kinds import new_series
@@ -41,7 +41,7 @@ class Texts(Cutting):
             isinstance(series.dtype, pd.CategoricalDtype) and has_string_categories(series))
         if not has_texts:
             raise AttributeError("Can only use .str accessor with string values!")
-        self._series = series.astype("string") if kinds_of(series) == [STRING_CATEGORY] else series
+        self._series = series.astype("string") if has_nullable_categories(kinds_of(series)[0]) else series
 
     def __getattr__(self, name: str) -> Any:
         why = {"compute() and continue with pandas": "encode",

@@ -15,7 +15,7 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _arrow, _carried, _labels, _logical
-from ..._conversion._arrow import ARROW_BACKED, NULLABLE_MARK, STRING_CATEGORY
+from ..._conversion._type_info import has_arrow_mark, info, is_masked, unmarked
 from ..._support._pandas_versions import is_str
 from .._expression._index_levels import split_levels, with_levels_described
 from .._support._typed import type_with_na
@@ -25,18 +25,13 @@ def kinds_of(rows: Any) -> list[int]:
     return rows._kinds()  # type: ignore[no-any-return]
 
 
-def is_time(kind: int) -> bool:
-    return kind & 0xff in (_abi.DK_TIMESTAMP, _abi.DK_DURATION)
-
-
 def is_logical(kind: int) -> bool:
     """Whether it is a logical type that can have the mark. That of decimals and nested values shows in their dtype."""
-    return kind & 0xdf00 == _carried.CARRIED and not is_time(kind) and (
-        _carried.is_times(dtype := _arrow.dtype(kind)) or _logical.is_wide(dtype) or _logical.is_bytes(dtype))
+    return info(kind).id in (_abi.DK_ID_TIME_OF_DAY, _abi.DK_ID_WIDE_TIME, _abi.DK_ID_BYTES)
 
 
 def has_backed_form(kind: int) -> bool:
-    return is_time(kind) or is_logical(kind)
+    return info(kind).id in (_abi.DK_ID_TIMESTAMP, _abi.DK_ID_DURATION, _abi.DK_ID_DATE) or is_logical(kind)
 
 
 def is_arrow_time(dtype: Any) -> bool:
@@ -74,13 +69,20 @@ def without_mark(dtype: Any) -> Any:
 
 def backed_dtype(kind: int) -> pd.ArrowDtype | None:
     """The dtype in which users get a marked column, unless that is a nullable one. None: it is another type."""
-    if not kind & ARROW_BACKED or not has_backed_form(kind):
+    if not has_arrow_mark(kind) or not has_backed_form(kind):
         return None
     plain = _arrow.dtype(kind)
     if is_logical(kind):
         of = pa.time64("us") if _carried.is_times(plain) else _logical.arrow_type(plain)
         return _logical.Backed(pa.binary() if of == pa.large_binary() else of)
     return pd.ArrowDtype(pa.date32() if _arrow.is_dates(plain) else pa.array(pd.Series(dtype=plain)).type)
+
+
+def arrow_dtype(kind: int) -> pd.ArrowDtype | None:
+    """The dtype that any marked column has had in pandas."""
+    if has_arrow_mark(kind) and is_masked(kind):
+        return pd.ArrowDtype(next(of for of, name in _arrow.NULLABLE_OF_ARROW.items() if name == _arrow.dtype(kind).name))
+    return _logical.as_in_pandas(backed_dtype(kind))  # type: ignore[no-any-return]
 
 
 def as_backed(column: Any, dtype: pd.ArrowDtype) -> Any:
@@ -92,10 +94,7 @@ def as_backed(column: Any, dtype: pd.ArrowDtype) -> Any:
 def marked(column: Any) -> Any:
     """A lazy column with the mark that its type can have, if any."""
     kind = kinds_of(column)[0]
-    if kind == _abi.DK_CATEGORY:
-        return column._like(_abi.dk_astype(column._frame, STRING_CATEGORY))
-    can_be = has_backed_form(kind) or kind & 0xff00 == NULLABLE_MARK and kind != STRING_CATEGORY
-    return column._like(_abi.dk_astype(column._frame, kind | ARROW_BACKED)) if can_be else column
+    return column if kind == info(kind).marked else column._like(_abi.dk_astype(column._frame, info(kind).marked))
 
 
 def with_marks(rows: Any, names: list[Any]) -> Any:
@@ -107,10 +106,10 @@ def with_marks_of(made: Any, source: Any, of_times: bool = True) -> Any:
     """What pandas or a cast made of `source`, where columns of the same name and kind of type have their marks again. Without
     `of_times`, pandas has had Arrow-backed times, and the types of `made` say which still are."""
     def family(kind: int) -> int:
-        return _abi.DK_TIMESTAMP if has_backed_form(kind) else kind & 0xff
+        return _abi.DK_TIMESTAMP if has_backed_form(kind) else _abi.dk_type_base(kind)
 
     own = {i: family(kind) for i, kind in enumerate(kinds_of(source))
-           if kind != _arrow.unmarked(kind) and (of_times or not has_backed_form(kind))}
+           if kind != unmarked(kind) and (of_times or not has_backed_form(kind))}
     if not own:
         return made
     if made.ndim == 1:
@@ -130,13 +129,13 @@ def with_level_kinds(rows: Any, kinds: dict[int, int]) -> Any:
 
 def with_marked_levels(rows: Any, columns: list[Any]) -> Any:
     """Rows whose MultiIndex has been made of `columns`, with the marks of those that are Arrow-backed."""
-    kinds = {i: kind for i, column in enumerate(columns) if (kind := kinds_of(column)[0]) & ARROW_BACKED}
+    kinds = {i: kind for i, column in enumerate(columns) if has_arrow_mark(kind := kinds_of(column)[0])}
     return with_level_kinds(rows, kinds) if kinds and len(columns) > 1 else rows
 
 
 def arrow_times(rows: Any) -> list[int]:
     """The positions of the columns that are Arrow-backed times, binary or UUIDs."""
-    return [i for i, kind in enumerate(kinds_of(rows)) if kind & ARROW_BACKED and has_backed_form(kind)]
+    return [i for i, kind in enumerate(kinds_of(rows)) if has_arrow_mark(kind) and has_backed_form(kind)]
 
 
 def with_missing_of(made: Any, times: Any) -> Any:
@@ -196,7 +195,7 @@ def among_arrow_values(otherwise: Callable) -> Callable:
     def isin(rows: Any, values: Any = None, **kwargs: Any) -> Any:
         is_list = pd.api.types.is_list_like(values) and not hasattr(values, "npartitions") and (
             not hasattr(values, "keys") or isinstance(values, pd.Series) and rows.ndim == 1)
-        if not any(kind & ARROW_BACKED for kind in kinds_of(rows)) or not is_list or not hasattr(values, "__len__"):
+        if not any(has_arrow_mark(kind) for kind in kinds_of(rows)) or not is_list or not hasattr(values, "__len__"):
             return otherwise(rows, values, **kwargs)
         known = [value for value in values if pd.isna(value) is not True]
         parses = any(has_instants(rows._types()[i]) for i in arrow_times(rows)) and any(isinstance(one, str) for one in known)

@@ -10,6 +10,8 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion._extensions import is_extension
+from ..._conversion._type_info import has_arrow_mark, info, unmarked
 from ..._conversion._uuids import UUID
 from .._expression._index_levels import kinds_of_levels, levels_of, with_labels
 from ._arrow_backed import backed_dtype, has_backed_form, is_arrow_time, with_level_kinds
@@ -20,7 +22,7 @@ MIXED = ("mixed", "mixed-integer", "complex")  # what pandas infers of tuples, a
 def are_numbers(dtype: Any) -> bool:
     """Whether labels of this type have to be encoded."""
     return (isinstance(dtype, pd.PeriodDtype) or _carried.is_times(dtype) or _carried.is_any(dtype)
-            or _logical.name_of(dtype) is not None)
+            or is_extension(dtype) or _logical.name_of(dtype) is not None)
 
 
 def is_marked(dtype: Any) -> bool:
@@ -32,7 +34,7 @@ def is_marked(dtype: Any) -> bool:
 
 def kind_of_labels(dtype: Any, plain: int) -> int:
     """Of labels that have the type `plain` in a table. Dates stay timestamps, by which rows can be chosen and resampled."""
-    return plain | _arrow.ARROW_BACKED if is_arrow_time(dtype) else _arrow.kind_of(dtype)
+    return info(plain).marked if is_arrow_time(dtype) else _arrow.kind_of(dtype)
 
 
 def are_uuids(values: pd.Series | pd.Index) -> bool:
@@ -134,8 +136,8 @@ def with_index_kind(rows: Any, kind: int) -> Any:
 def with_backed_index(rows: Any) -> Any:
     """Lazy rows whose index, if it has plain times, is Arrow-backed."""
     kind = _abi.dk_frame_index_dtype(rows._frame)
-    is_plain = has_backed_form(kind) and not kind & _arrow.ARROW_BACKED and not _logical.is_bytes(_arrow.dtype(kind))
-    return with_index_kind(rows, kind | _arrow.ARROW_BACKED) if is_plain else rows
+    is_plain = has_backed_form(kind) and not has_arrow_mark(kind) and not _logical.is_bytes(_arrow.dtype(kind))
+    return with_index_kind(rows, info(kind).marked) if is_plain else rows
 
 
 def with_index_mark_of(made: Any, source: Any) -> Any:
@@ -144,7 +146,7 @@ def with_index_mark_of(made: Any, source: Any) -> Any:
     if not any(map(backed_dtype, kinds)):
         return made
     backed = {(level.name, plain): dtype for level, kind in zip(levels_of(source), kinds) if (dtype := backed_dtype(kind))
-              for plain in (_arrow.unmarked(kind), kind & 0xff if _arrow.unmarked(kind) == _arrow.DATE else None)}
+              for plain in (unmarked(kind), _abi.DK_TIMESTAMP if unmarked(kind) == _arrow.DATE else None)}
     types = [backed.get((level.name, kind)) for level, kind in zip(levels_of(made), kinds_of_levels(made._frame))]
     return with_type_of_labels(made, types if len(types) > 1 else types[0]) if any(types) else made
 

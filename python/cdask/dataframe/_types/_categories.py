@@ -6,20 +6,42 @@ from typing import Any
 
 import pandas as pd
 
+from ... import _abi
 from ..._conversion import _arrow
+from ..._conversion._dtypes import knows_categories, lists_categories
+from ..._conversion._type_info import has_nullable_categories
+from ..._conversion._words import OF_OBJECTS
 from ..._support._pandas_versions import STR, is_str
 from ._arrow_backed import kinds_of
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
 
 
+def with_categories(column: Any, dtype: pd.CategoricalDtype, how: int = _abi.DK_CATEGORIES_PRESENT) -> Any:
+    """A lazy categorical column whose type has the categories of `dtype`."""
+    table = _arrow.table(pd.Series(pd.Categorical.from_codes([], dtype=dtype)))
+    try:
+        return column._like(_abi.dk_with_categories(column._frame, table, how))
+    finally:
+        _abi.dk_table_unref(table)
+
+
+def in_order_like(aggregate: Any, column: Any) -> Any:
+    """First or last values of `column`, with its categories if these are listed or ordered. An aggregate has only the values."""
+    if aggregate.dtype != "category" or not (lists_categories(column.dtype) or is_ordered(column)):
+        return aggregate
+    if not knows_categories(column.dtype):
+        aggregate = with_categories(aggregate, dtype_of(column), _abi.DK_CATEGORIES_RECODED)
+    return aggregate._like(_abi.dk_astype(aggregate._frame, kinds_of(column)[0]))
+
+
 def first_dtype(column: Any, npartitions: int = 1) -> pd.CategoricalDtype:
-    return column._head(1, npartitions).dtype  # type: ignore[no-any-return]
+    return column.dtype if knows_categories(column.dtype) else column._head(1, npartitions).dtype  # type: ignore[no-any-return]
 
 
 def dtype_of(column: Any) -> pd.CategoricalDtype:
-    """The type of a column of categories, with those that its first row knows. Other partitions are computed only if the first
-    one is empty."""
+    """The type of a column of categories, with those that its type or else its first row knows. Other partitions are computed
+    only if the first one is empty."""
     found = first_dtype(column)
     return first_dtype(column, column.npartitions) if not len(found.categories) and column.npartitions > 1 else found
 
@@ -64,19 +86,26 @@ def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
     categories = dtype_of(column).categories
     of = _arrow.DATES if categories.inferred_type == "date" else categories.dtype
-    if kinds_of(column) == [_arrow.STRING_CATEGORY]:
+    if has_nullable_categories(kinds_of(column)[0]):
         return column.astype("string")
     return column.astype(of if of.kind in "biufmM" or _arrow.is_dates(of) else STR)
 
 
+def needs_rows(column: Any) -> bool:
+    """Whether it is categorical, and its type does not tell the library which values it has."""
+    return isinstance(dtype := column.dtype, pd.CategoricalDtype) and (
+        not knows_categories(dtype) or dtype.categories.inferred_type in OF_OBJECTS)
+
+
 def as_values_unless_equal(rows: list[Any], names: list[Any], convert: Any = as_values) -> list[Any]:
     """Dataframes, or series, of which column names[i] of rows[i] go into one column: pandas keeps categories only if all have the
-    same. Then `rows` are returned, else copies with values. Only the first rows of categorical columns are computed."""
+    same. Then `rows` are returned, else copies with values. The first rows are computed for that. The library decides it
+    for known categories (src/column/types/common_type.h)."""
     def column_of(one: Any, name: Any) -> Any:
         return one[name] if one.ndim == 2 else one
     columns = [column_of(one, name) for one, name in zip(rows, names)]
     are_categories = [isinstance(column.dtype, pd.CategoricalDtype) for column in columns]
-    if not any(are_categories) or any(is_str(column.dtype) for column in columns):
+    if not any(map(needs_rows, columns)) or any(is_str(column.dtype) for column in columns):
         return rows
     if all(are_categories) and stay_categories(columns):
         return rows

@@ -13,6 +13,8 @@ import pyarrow as pa
 from ... import _abi, _tasks
 from ..._conversion import _arrow, _axes, _carried, _labels, _logical, _nested
 from ..._conversion._date32 import as_date32, as_dates, is_date_type
+from ..._conversion._dtypes import has_real_categories, whole_type
+from ..._conversion._type_info import info, is_masked, unmarked
 from .._expression._index_levels import kinds_of_levels, levels_of
 from ._arrow_backed import (
     arrow_times,
@@ -26,8 +28,9 @@ from ._arrow_backed import (
     with_level_kinds,
 )
 from ._carried_labels import is_promised, type_of_labels, type_of_partition_labels, with_index_kind, with_plain_labels
+from ._categories import with_categories
 
-NULLABLE, DATE = 0x8000, 0x4000  # in the number of a type
+IN_TABLES = (_abi.DK_ID_BOOL, _abi.DK_ID_NUMBER, _abi.DK_ID_STRING, _abi.DK_ID_CATEGORY, _abi.DK_ID_TIMESTAMP, _abi.DK_ID_DURATION)
 
 
 def typed(column: Any, dtype: Any) -> Any:
@@ -81,7 +84,7 @@ class Restored:
 
 
 def is_restored(kind: int) -> bool:
-    return _nested.is_kind(kind) or _arrow.unmarked(kind) & 0xff00 in (NULLABLE, DATE)
+    return is_masked(kind) or info(kind).id not in IN_TABLES
 
 
 def restored_by(frame: Any, dtype_of: Callable[[int], Any]) -> Restored | None:
@@ -94,7 +97,7 @@ def restored_by(frame: Any, dtype_of: Callable[[int], Any]) -> Restored | None:
 
 def restoring(frame: Any, for_user: bool = False) -> Restored | None:
     """What gives results of `frame` their nullable types, and `for_user` Arrow-backed times theirs; None: it has none."""
-    return restored_by(frame, lambda kind: for_user and backed_dtype(kind) or (_arrow.dtype(kind) if is_restored(kind) else None))
+    return restored_by(frame, lambda kind: for_user and backed_dtype(kind) or (whole_type(kind) if is_restored(kind) else None))
 
 
 def receiving(lazy: Any, for_user: bool) -> Any:
@@ -112,14 +115,14 @@ def as_for_user(example: Any, lazy: Any) -> Any:
 def with_plain_times(rows: Any) -> Any:
     """Lazy rows for a writer of pandas that does not take Arrow-backed times, or formats them differently."""
     def plain_times(column: Any) -> Any:
-        return column._like(_abi.dk_astype(column._frame, _arrow.unmarked(kinds_of(column)[0])))
+        return column._like(_abi.dk_astype(column._frame, unmarked(kinds_of(column)[0])))
 
     names, levels = [rows._names()[i] for i in arrow_times(rows)], kinds_of_levels(rows._frame)
     if names:
         rows = plain_times(rows) if rows.ndim == 1 else rows._assigned({name: plain_times(rows[name]) for name in names})
     if not any(map(backed_dtype, levels)):
         return rows
-    kinds = list(map(_arrow.unmarked, levels))
+    kinds = list(map(unmarked, levels))
     return with_index_kind(rows, kinds[0]) if len(kinds) == 1 else with_level_kinds(rows, dict(enumerate(kinds)))
 
 
@@ -138,7 +141,7 @@ def wide_types_of(rows: Any, keys: Iterable[Any] = ()) -> dict[Any, Any]:
 
 
 def is_nullable(dtype: Any) -> bool:
-    return isinstance(dtype, pd.api.extensions.ExtensionDtype) and _arrow.kind_of(dtype) & 0xff00 == NULLABLE
+    return isinstance(dtype, pd.api.extensions.ExtensionDtype) and is_masked(_arrow.kind_of(dtype))
 
 
 def is_arrow_date(dtype: Any) -> bool:
@@ -148,7 +151,7 @@ def is_arrow_date(dtype: Any) -> bool:
 
 def type_of(column: pd.Series) -> Any:
     """Its type, if that is one of those here; else None."""
-    if has_mark(column.dtype):
+    if has_mark(column.dtype) or has_real_categories(column.dtype):
         return _logical.wide_type_of(column) or column.dtype
     if column.dtype == object and pd.api.types.infer_dtype(column) == "date":
         return _logical.wide_type_of(column, are_dates=True) or _arrow.DATES
@@ -162,7 +165,8 @@ def types_of(like: Any) -> dict[Any, Any]:
         return {} if found is None else {None: found}
     if all(isinstance(of, np.dtype) and of.kind not in "OmM" for of in like.dtypes):
         return {}
-    return {name: found for name, column in like.items() if (found := type_of(column)) is not None}
+    return {name: found for name, column in like.items()
+            if (found := type_of(column)) is not None and (like.columns.is_unique or not has_real_categories(found))}
 
 
 def plain(thing: Any, types: dict[Any, Any], labels: Any = None) -> Any:
@@ -188,6 +192,8 @@ def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
     for i, of in enumerate(types_with_labels(rows)[:table.num_columns]):
         if _logical.name_of(of) == "binary":
             table = table.set_column(i, table.column_names[i], table.column(i).cast(pa.binary()))
+        elif _arrow.is_dates(of):
+            table = table.set_column(i, table.column_names[i], table.column(i).cast(pa.date32()))
         elif _carried.is_carried(of) and not _logical.name_of(of) and not _nested.name_of(of):
             column = table.column(i).to_pandas().rename(table.column_names[i])
             table = table.set_column(i, table.column_names[i], _carried.in_arrow(column, of))
@@ -216,6 +222,8 @@ class Plain:
 def with_types(lazy: Any, types: dict[Any, Any]) -> Any:
     """`lazy`, whose columns are plain, with these types of them."""
     def with_type(column: Any, of: Any) -> Any:
+        if has_real_categories(of):
+            column = with_categories(column, of, _abi.DK_CATEGORIES_DECLARED)
         if is_date_type(of) and kinds_of(column)[0] == _abi.DK_INT32:
             column = as_date32(column)
         if isinstance(of, _logical.Backed):

@@ -9,24 +9,6 @@
 #include "column/logical/annotation.h"
 #include "column/logical/values.h"
 
-dk_type unite_types(dk_type a, dk_type b)
-{
-    dk_type both = DK_TYPE_COUNT;
-    if (a == b)
-        return a;
-    if (type_is_logical(a) || type_is_logical(b))
-        return logical_common_type(a, b);
-    if (times_are_alike(a, b))
-        return type_of_times(a, b);
-    if ((a == DK_TEXT && b == DK_CATEGORY) || (a == DK_CATEGORY && b == DK_TEXT))
-        return DK_TEXT;
-    if (!type_is_number(a) || !type_is_number(b) ||
-        binary_type(OP_ADD, (struct operand_type){a, false}, (struct operand_type){b, false}, &both,
-                    NULL) != DK_OK)
-        return DK_TYPE_COUNT;
-    return both;
-}
-
 bool unite_rounds(dk_type type, const void *values, int64_t row)
 {
     if (type == DK_UINT64) {

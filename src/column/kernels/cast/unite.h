@@ -3,10 +3,7 @@
 #define KERNELS_UNITE_H
 
 #include "column/vec.h"
-
-/* A type that holds the values of both, which of numbers is that of their sum; DK_TYPE_COUNT: there
- * is none. */
-dk_type unite_types(dk_type a, dk_type b);
+#include "column/types/common_type.h"
 
 /* Whether a float64 has no room for all digits of the integer of 64 bits at `row`. */
 bool unite_rounds(dk_type type, const void *values, int64_t row);

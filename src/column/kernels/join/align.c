@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "column/kernels/sort/sort_keys.h"
+#include "column/types/common_type.h"
 
 /* One side of the join: its labels in order, the missing ones last. */
 struct side {
@@ -13,28 +14,10 @@ struct side {
     int64_t nvalid;
 };
 
-static bool is_words(dk_type type)
-{
-    return type == DK_TEXT || type == DK_CATEGORY;
-}
-
 dk_status align_type(dk_type left, dk_type right, dk_type *out, dk_error *err)
 {
-    if (is_words(left) && is_words(right))
-        *out = DK_TEXT;
-    else if (left == right)
-        *out = left;
-    else if (times_are_alike(left, right))
-        *out = type_of_times(left, right);
-    else if (type_is_number(left) && type_is_number(right) &&
-             (type_is_float(left) || type_is_float(right)))
-        *out = DK_FLOAT64;
-    else if (type_is_unsigned(left) && type_is_unsigned(right))
-        *out = DK_UINT64;
-    else if (type_is_integer(left) && type_is_integer(right) && left != DK_UINT64 &&
-             right != DK_UINT64)
-        *out = DK_INT64;
-    else
+    *out = common_key_type(left, right);
+    if (*out == DK_TYPE_COUNT)
         return error_set(err, DK_EALIGN,
                          "cannot align an index of type %s with an index of type %s: convert one "
                          "index to the type of the other",

@@ -87,8 +87,9 @@ static enum join_labels choose_labels(const struct merge *merge, const dk_merge_
     }
     rows->index_fields = is_right(merge) ? right->index_fields : left->index_fields;
     rows->index_type = merge->compared[0]->type;
-    if (merge->how == HOW_OUTER || (left->index_type != right->index_type &&
-                                    !types_differ_in_sign(left->index_type, right->index_type)))
+    if (merge->how == HOW_OUTER ||
+        (type_without_categories(left->index_type) != type_without_categories(right->index_type) &&
+         !types_differ_in_sign(left->index_type, right->index_type)))
         return LABELS_KEY;
     rows->index_type = is_right(merge) ? right->index_type : left->index_type;
     return is_right(merge) ? LABELS_RIGHT : LABELS_LEFT;

@@ -88,12 +88,12 @@ static dk_status check_names(const struct merge *merge, dk_error *err)
 
 /* ---- keys ---- */
 
-/* Categories that met texts are texts. */
-static bool is_in_words(const struct merge *merge, int32_t number, int side, int32_t place)
+/* Categories and bools that were compared with another type have that type in the result. */
+static bool is_converted(const struct merge *merge, int32_t number, int side, int32_t place)
 {
-    return place != NOT_OF_INPUT &&
-           type_plain(merge->sides[side].expression->columns[place]->type) == DK_CATEGORY &&
-           type_plain(merge->keys[number].values[side]->type) != DK_CATEGORY;
+    dk_type own = type_plain(merge->sides[side].expression->columns[place]->type);
+    return (own == DK_CATEGORY || own == DK_BOOL) &&
+           type_plain(merge->keys[number].values[side]->type) != own;
 }
 
 /* Makes a column of the values that the key has in every row of the result. */
@@ -106,7 +106,7 @@ static void share_key(const struct merge *merge, int32_t number, struct merge_fi
     /* Where the column itself is there in every row, its type stays. */
     int only = has_left ? 0 : 1;
     if (has_left != has_right && field->places[only] != NOT_OF_INPUT &&
-        !is_in_words(merge, number, only, field->places[only]))
+        !is_converted(merge, number, only, field->places[only]))
         return;
     field->places[0] = has_left ? behind[0] : NOT_OF_INPUT;
     field->places[1] = has_right ? behind[1] : NOT_OF_INPUT;

@@ -1,7 +1,6 @@
 /* The keys of a join: which columns they are, and in which type they are compared. */
 #include <string.h>
 
-#include "column/kernels/join/align.h"
 #include "column/nested/type.h"
 #include "column/types/label.h"
 #include "frame/expr/build.h"
@@ -10,34 +9,9 @@
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"
 #include "column/logical/types.h"
+#include "frame/expr/types.h"
 
 /* ---- types ---- */
-
-/* The type in which both are compared; categories are words. As pandas, numbers meet by value. */
-static bool compared_type(dk_type left, dk_type right, dk_type *out)
-{
-    if (type_plain(left) == DK_CATEGORY && type_plain(right) == DK_CATEGORY) {
-        *out = DK_TEXT;
-        return true;
-    }
-    if (type_is_logical(left) || type_is_logical(right))
-        return (*out = logical_common_type(left, right)) != DK_TYPE_COUNT;
-    if (!foreign_is_key(left) ||
-        (left != right && (type_is_foreign(left) || type_is_foreign(right))))
-        return false;
-    if (left != right && (type_plain(left) != left || type_plain(right) != right)) {
-        bool has_na = type_is_nullable(left) || type_is_nullable(right);
-        if (!compared_type(type_plain(left), type_plain(right), out))
-            return false;
-        *out = has_na ? type_with_na(*out) : *out;
-        return true;
-    }
-    *out = left;
-    if (type_plain(left) != left || align_type(left, right, out, NULL) == DK_OK)
-        return true;
-    *out = DK_FLOAT64; /* of uint64 beside signed integers */
-    return type_is_integer(left) && type_is_integer(right);
-}
 
 /* Signed and unsigned keys are compared as row keys, which hold every integer. Only an outer join
  * that has the keys of both sides in one column needs a common type for them. */
@@ -64,11 +38,11 @@ static dk_status compare_integers(struct merge *merge, struct merge_key *key, dk
 /* A key that has only missing values takes the type of the other side. */
 static dk_status type_missing_key(struct merge *merge, struct merge_key *key, dk_error *err)
 {
-    dk_type common;
     for (int side = 0; side < 2; side++) {
         const struct col *values = key->values[side];
         dk_type other = key->values[1 - side]->type;
-        if (!column_is_missing(values) || compared_type(values->type, other, &common))
+        if (!column_is_missing(values) ||
+            type_common(merge->dk, values->type, other, COMBINE_KEYS) != DK_TYPE_COUNT)
             continue;
         key->values[side] = missing_column(merge->dk, values->rows, other);
         if (!key->values[side])
@@ -82,13 +56,17 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
     for (int32_t i = 0; i < merge->nkeys; i++) {
         struct merge_key *key = &merge->keys[i];
         DK_TRY(type_missing_key(merge, key, err));
-        dk_type types[2] = {key->values[0]->type, key->values[1]->type}, type = types[0];
+        dk_type types[2] = {key->values[0]->type, key->values[1]->type};
+        bool are_indexes = key->numbers[0] < 0 && key->numbers[1] < 0;
+        for (int side = 0; side < 2 && are_indexes; side++) /* each keeps its own categories */
+            types[side] = type_without_categories(types[side]);
+        dk_type type = type_common(merge->dk, types[0], types[1], COMBINE_KEYS);
         if (types[0] == types[1]) /* no conversion of one side would help */
-            DK_TRY(foreign_check_key(type, "merge", key->name, err));
+            DK_TRY(foreign_check_key(types[0], "merge", key->name, err));
         /* The divisions of an index would not follow it to another scale or unit. */
-        bool rescales_index = key->numbers[0] < 0 && key->numbers[1] < 0 && types[0] != types[1] &&
+        bool rescales_index = are_indexes && types[0] != types[1] &&
                               (type_is_logical(types[0]) || type_is_logical(types[1]));
-        if (rescales_index || !compared_type(types[0], types[1], &type))
+        if (rescales_index || type == DK_TYPE_COUNT)
             return error_set(
                 err, DK_EINVAL,
                 "You are trying to merge on %s and %s columns for key '%s': convert one "
@@ -100,12 +78,12 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
             continue;
         }
         for (int side = 0; side < 2; side++) {
-            const struct col *values = key->values[side];
-            if (types[0] == types[1])
-                DK_TRY(compared_column(merge->dk, values, &values, err));
-            DK_TRY(cast_column(merge->dk, values, type, &key->compared[side], err));
-            if (type_plain(types[0]) != type_plain(types[1]) || type_is_logical(type))
-                key->values[side] = key->compared[side];
+            const struct col *values = NULL;
+            DK_TRY(cast_column(merge->dk, key->values[side], type, &values, err));
+            DK_TRY(compared_column(merge->dk, values, &key->compared[side], err));
+            if (type_plain(types[0]) != type_plain(types[1]) || type_is_logical(type) ||
+                type_base(types[side]) == DK_CATEGORY)
+                key->values[side] = values;
         }
     }
     return DK_OK;

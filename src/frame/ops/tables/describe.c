@@ -180,7 +180,8 @@ static dk_frame typed_scalar(dk_frame series, struct statistic statistic)
     dk_type type = series.expression->columns[0]->type;
     bool is_inexact = !statistic.aggregate || strcmp(statistic.aggregate, "std") == 0;
     /* Of equally frequent categories, pandas takes the first in their order. */
-    if (type == DK_CATEGORY && statistic.aggregate && strcmp(statistic.aggregate, "top") == 0)
+    if (type_base(type) == DK_CATEGORY && statistic.aggregate &&
+        strcmp(statistic.aggregate, "top") == 0)
         return unheld(dk_first(unheld(dk_mode(series, false))));
     if (type_is_decimal(type) && is_inexact)
         series = as_type(series, DK_FLOAT64);

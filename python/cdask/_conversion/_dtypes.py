@@ -1,0 +1,136 @@
+"""The dtype of pandas for each dk_type, and the reverse."""
+from __future__ import annotations
+
+import ctypes
+import functools
+import weakref
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+
+from .. import _abi, _context
+from .._binding._errors import call
+from .._support._pandas_versions import STR
+from . import _carried, _logical, _nested, _words, _zones
+from ._batches import taken_batch
+from ._extensions import Extension
+from ._type_info import current_info, info, is_masked, parameters_of, unmarked
+
+DATE = _logical.kind_named("date")
+DATES = np.dtype(object, metadata={"cdask": "date"})  # columns of datetime.date, which to pandas are objects
+DTYPES = {_abi.DK_TEXT: STR, _abi.DK_CATEGORY: pd.CategoricalDtype(), DATE: DATES, _carried.OBJECT: _carried.OBJECTS,
+          _carried.TIME: _carried.TIMES}
+
+# The digest and the dtype of the last type that had each number.
+CATEGORICALS: dict[int, tuple[int, pd.CategoricalDtype]] = {}
+# Categories of a type or of a user's `meta`, by id(). pandas passes the object on, which tells them from those of made-up rows.
+REAL_CATEGORIES: weakref.WeakValueDictionary[int, pd.Index] = weakref.WeakValueDictionary()
+
+
+class Declared(pd.CategoricalDtype):
+    """Categories that a function is expected to return. No result depends on them. It equals pandas' dtype."""
+
+
+def lists_categories(dtype: Any) -> bool:
+    return isinstance(dtype, pd.CategoricalDtype) and dtype.categories is not None
+
+
+def knows_categories(dtype: Any) -> bool:
+    return lists_categories(dtype) and not isinstance(dtype, Declared)
+
+
+def has_real_categories(dtype: Any) -> bool:
+    return lists_categories(dtype) and id(dtype.categories) in REAL_CATEGORIES
+
+
+def categorical_dtype(kind: int) -> pd.CategoricalDtype:
+    found = current_info(kind)
+    if kind not in CATEGORICALS or CATEGORICALS[kind][0] != found.digest:
+        table = _abi.table_p()
+        call(_abi.dk_type_categories, _context.current(), kind, ctypes.byref(table))
+        values = _words.categorical(taken_batch(table)[0].column(0))
+        made = (Declared if found.is_declared else pd.CategoricalDtype)(values.categories, values.ordered)
+        CATEGORICALS[kind], REAL_CATEGORIES[id(made.categories)] = (found.digest, made), made.categories
+    return CATEGORICALS[kind][1]
+
+
+def dtype(kind: int) -> Any:
+    """The pandas dtype for a dk_type."""
+    found = lasting_dtype(kind)
+    return categorical_dtype(kind) if found is None else found
+
+
+@functools.cache
+def lasting_dtype(kind: int) -> Any:
+    """None: the number may stand for other categories later."""
+    kind, type_id = unmarked(kind), info(kind).id
+    if kind in DTYPES or type_id == _abi.DK_ID_CATEGORY:
+        return DTYPES.get(kind)
+    if type_id == _abi.DK_ID_PERIOD:
+        return pd.PeriodDtype(parameters_of(kind).decode())
+    if type_id == _abi.DK_ID_EXTENSION:
+        return whole_type(kind).dtype
+    found = (_nested if type_id == _abi.DK_ID_NESTED else _logical).dtype_of(kind)
+    return pd.api.types.pandas_dtype(_abi.dk_type_name(kind).decode()) if found is None else found
+
+
+def whole_type(kind: int) -> Any:
+    """dtype(), or for an extension array all that is needed to make it again."""
+    return Extension(parameters_of(kind)) if info(kind).id == _abi.DK_ID_EXTENSION else dtype(kind)
+
+
+def is_dates(dtype: Any) -> bool:
+    return isinstance(dtype, np.dtype) and dtype.metadata == DATES.metadata
+
+
+def plain_kind_of(dtype: Any) -> int:
+    """kind_of(), but of nullable types the plain one, which is that of tables and files."""
+    kind = kind_of(dtype)
+    return int(_abi.dk_type_base(kind)) if is_masked(kind) else kind
+
+
+# Arrow-backed types have the three-valued logic of these nullable types, which stand for them.
+NULLABLE_OF_ARROW = {
+    **{pa.from_numpy_dtype(name.lower()): name
+       for name in "Int8 Int16 Int32 Int64 UInt8 UInt16 UInt32 UInt64 Float32 Float64".split()},
+    pa.bool_(): "boolean", pa.string(): "string", pa.large_string(): "string"}
+
+# Types of numpy that the library has not, and those that hold all their values.
+INSTEAD = {"float16": "float32"}
+
+
+def kind_of(dtype: Any) -> int:
+    """The dk_type for anything that pandas accepts as a dtype.   Errors: TypeError."""
+    if is_dates(dtype):
+        return DATE
+    carried = _carried.kind_of(dtype)
+    if carried is not None:
+        return carried
+    if dtype in (str, "str", "object", object):
+        return _abi.DK_TEXT
+    dtype = pd.api.types.pandas_dtype(dtype)
+    if isinstance(dtype, pd.CategoricalDtype):
+        return _abi.DK_CATEGORY
+    if isinstance(dtype, pd.StringDtype):
+        return _abi.DK_TEXT if dtype.na_value is not pd.NA else _logical.kind_named("string")
+    if isinstance(dtype, pd.core.dtypes.dtypes.BaseMaskedDtype):  # Int64, Float64, boolean
+        return _logical.kind_named(str(dtype))
+    if isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in NULLABLE_OF_ARROW:
+        return kind_of(NULLABLE_OF_ARROW[dtype.pyarrow_dtype])
+    if isinstance(dtype, pd.DatetimeTZDtype):
+        dtype = pd.DatetimeTZDtype(dtype.unit, _zones.named(dtype.tz))
+    dtype = getattr(dtype, "numpy_dtype", dtype)  # of timestamp[us][pyarrow]
+    if dtype.kind in "OU":
+        return _abi.DK_TEXT
+    kind = _logical.kind_named(str(dtype))
+    if kind != _abi.DK_TYPE_COUNT:
+        return kind
+    if isinstance(dtype, pd.DatetimeTZDtype):
+        raise TypeError(f"the time zone {dtype.tz} is not supported: convert the timestamps to one with a name first, such as "
+                        "tz_convert('Europe/Berlin')")
+    if str(dtype) in INSTEAD:
+        raise TypeError(f"the type {dtype} is not supported: use {INSTEAD[str(dtype)]}, which holds all its values")
+    raise TypeError(f"the type {dtype} is not supported: expected one of "
+                    + ", ".join(_abi.dk_type_name(kind).decode() for kind in range(_abi.DK_TYPE_COUNT)))

@@ -1,0 +1,110 @@
+/* Columns whose types have their categories. */
+#include "column/types/categories.h"
+
+#include "column/table.h"
+#include "frame/expr/build.h"
+#include "frame/expr/operate.h"
+#include "frame/expr/types.h"
+#include "frame/expr/unset.h"
+
+dk_status categories_cast(dk_context *dk, const struct col *column, dk_type type,
+                          const struct col **out, dk_error *err)
+{
+    struct logical_type wanted = type_lookup(dk, type);
+    if (wanted.id != DK_ID_CATEGORY)
+        return error_set(err, DK_ETYPE, "no expression has these categories any more");
+    if (!type_knows_categories(&wanted) || type_number(column->type) == type_number(type))
+        return column_mark(dk, column, type, out, err);
+    const int64_t offsets[] = {0, (int64_t)wanted.parameters.nbytes};
+    const struct view encoded = {DK_TEXT, 1, wanted.parameters.bytes, .offsets = offsets};
+    struct col literal = {.kind = COL_LITERAL, .type = DK_TEXT, .text = "categories"};
+    DK_TRY(column_copy(dk->memory, &encoded, &literal.literal, err));
+    const struct col *inputs[] = {column, col_intern(dk->expressions, &literal)};
+    return inputs[1] ? column_call_stored(dk, function_find("recode"), inputs, 2, type, out, err)
+                     : error_nomem(err);
+}
+
+static dk_frame with_categories(dk_frame series, const dk_table *like, dk_categories how)
+{
+    if (series.expression->error)
+        return series;
+    const struct col *column = is_series(series) ? series.expression->columns[0] : NULL;
+    if (!column || type_base(column->type) != DK_CATEGORY || !like || !like->ncolumns ||
+        !like->columns[0]->dictionary)
+        return frame_fail(series.dk, DK_ETYPE,
+                          "with_categories takes a categorical series and a categorical table");
+    dk_error err = {0};
+    dk_type type = type_family(column->type);
+    struct text encoded;
+    text_init(&encoded, series.dk->memory);
+    categories_encode(&encoded, like->columns[0]->dictionary, how == DK_CATEGORIES_DECLARED);
+    dk_status status = encoded.failed
+                           ? error_nomem(&err)
+                           : type_intern(series.dk, type,
+                                         (struct word){encoded.data, encoded.length}, &type, &err);
+    text_deinit(&encoded);
+    if (status == DK_OK)
+        status = (how == DK_CATEGORIES_RECODED ? categories_cast : column_mark)(
+            series.dk, column, type, &column, &err);
+    return status == DK_OK
+               ? frame_series(series.dk, column->rows, series.expression->names[0], column)
+               : frame_error(series.dk, &err);
+}
+
+dk_frame dk_with_categories(dk_frame series, const dk_table *like, dk_categories how)
+{
+    NEED_FRAMES(series);
+    building_begin(series.dk);
+    return hand_out(with_categories(series, like, how));
+}
+
+/* ---- tables ---- */
+
+static dk_status recoded_column(struct column *categories, const struct view *values,
+                                struct column **out)
+{
+    struct vec codes;
+    vec_init(&codes, categories->memory, DK_CATEGORY);
+    dk_status status = categories_recode(categories, values, &codes);
+    if (status == DK_OK)
+        status = vec_freeze(&codes, out);
+    vec_deinit(&codes);
+    return status;
+}
+
+dk_status categories_restore(dk_context *dk, dk_type type, int32_t column, dk_table **table)
+{
+    dk_table *given = *table;
+    struct column *old = column < 0 ? given->index : given->columns[column], *recoded = NULL;
+    bool has_none = old && old->dictionary && !old->dictionary->view.nrows;
+    struct column *categories = has_none ? type_lookup(dk, type).categories : NULL;
+    if (!categories)
+        return DK_OK;
+    dk_table *copy = NULL;
+    DK_TRY(recoded_column(categories, &old->view, &recoded));
+    if (table_new(given->memory, given->nrows, given->ncolumns, (const char *const *)given->names,
+                  given->columns, given->index_name, given->index, given->is_series,
+                  &copy) != DK_OK) {
+        column_unref(recoded);
+        return DK_ENOMEM;
+    }
+    *(column < 0 ? &copy->index : &copy->columns[column]) = recoded;
+    column_unref(old);
+    dk_table_unref(given);
+    *table = copy;
+    return DK_OK;
+}
+
+dk_status dk_type_categories(dk_context *dk, dk_type type, dk_table **out, dk_error *err)
+{
+    struct column *categories = type_lookup(dk, type).categories, *column = NULL;
+    const char *name = NULL;
+    if (!categories || !out)
+        return error_set(err, DK_ETYPE, "this %s has no known categories", dk_type_name(type));
+    const struct view nothing = {.type = DK_CATEGORY, .dictionary = categories};
+    dk_status status = recoded_column(categories, &nothing, &column);
+    if (status == DK_OK)
+        status = table_new(dk->memory, 0, 1, &name, &column, NULL, NULL, true, out);
+    column_unref(column);
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
