@@ -56,9 +56,6 @@ def test_one_by_one(seed):
         if random.random() < 0.3 and len(want.columns) > 1:  # other columns, in another order
             some = list(random.permutation(want.columns)[:-1])
             lazy, want = lazy[some], want[some]
-    for name in want.columns:
-        if {str(table[name].dtype) for table in tables if name in table} == {"category"}:
-            want[name] = want[name].astype("category")
     compare(lazy.compute(scheduler=SCHEDULERS[seed % 2]), want)
 
 

@@ -48,7 +48,12 @@ def is_carried(dtype: Any) -> bool:
 
 def is_objects(dtype: Any) -> bool:
     """Whether these are any objects, extension arrays, lists or structs, and no decimals or periods."""
-    return _nested.name_of(dtype) is not None or is_any(dtype) or is_extension(dtype)
+    return _nested.name_of(dtype) is not None or is_pickled(dtype)
+
+
+def is_pickled(dtype: Any) -> bool:
+    """Whether the values are stored as the strings of _objects.py."""
+    return is_any(dtype) or is_extension(dtype)
 
 
 def is_any(dtype: Any) -> bool:

@@ -41,6 +41,11 @@ def knows_categories(dtype: Any) -> bool:
     return lists_categories(dtype) and not isinstance(dtype, Declared)
 
 
+def has_mixed_categories(dtype: Any) -> bool:
+    """Whether they are objects that only Python can compare, and for which no strings can stand."""
+    return lists_categories(dtype) and dtype.categories.inferred_type in _words.MIXED
+
+
 def has_real_categories(dtype: Any) -> bool:
     return lists_categories(dtype) and id(dtype.categories) in REAL_CATEGORIES
 

@@ -19,7 +19,8 @@ FOREIGN, MARK = "\x03~", "\x03"
 LEAST = np.uint64(1 << 63)  # the bit of the sign
 DIGITS = 16
 OBJECT = FOREIGN + "object|"
-OF_OBJECTS = ("mixed", "mixed-integer", "decimal", "bytes", "complex", "time", "interval", "period")  # as pandas infers them
+MIXED = ("mixed", "mixed-integer", "decimal", "bytes", "complex", "unknown-array")  # as pandas infers them
+OF_OBJECTS = (*MIXED, "time", "interval", "period")
 
 
 def ordered(values: pd.Index) -> list[str]:

@@ -117,7 +117,7 @@ static bool has_native_categories(const struct logical_type *type)
     return type_knows_categories(type) && type->value_type != OBJECT_TYPE;
 }
 
-static dk_type type_of_values(const struct logical_type *type)
+dk_type uncategorized_type(const struct logical_type *type)
 {
     if (!has_native_categories(type))
         return type_without_categories(type->handle);
@@ -157,7 +157,7 @@ static dk_type common_of_categoricals(const struct logical_type *a, const struct
             return b->handle;
     }
     if (has_native_categories(a) && has_native_categories(b))
-        return common_of_values(type_of_values(a), type_of_values(b), how);
+        return common_of_values(uncategorized_type(a), uncategorized_type(b), how);
     return a->backend == b->backend ? type_family(a->handle) : DK_CATEGORY;
 }
 
@@ -173,5 +173,5 @@ dk_type common_type_of(const struct logical_type *a, const struct logical_type *
     if (a->id == DK_ID_STRING || b->id == DK_ID_STRING) /* any categories become strings then */
         return common_of_values(type_without_categories(a->handle),
                                 type_without_categories(b->handle), how);
-    return common_of_values(type_of_values(a), type_of_values(b), how);
+    return common_of_values(uncategorized_type(a), uncategorized_type(b), how);
 }

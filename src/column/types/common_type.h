@@ -13,6 +13,9 @@ enum combination {
 dk_type common_type_of(const struct logical_type *a, const struct logical_type *b,
                        enum combination how);
 
+/* That of known categories, if the library has it. Other types stay as they are. */
+dk_type uncategorized_type(const struct logical_type *type);
+
 /* Of physical keys or indexes. Numbers of two types get 64 bits, and categories become strings. */
 dk_type common_key_type(dk_type a, dk_type b);
 /* Of a column that several files have in several types. */

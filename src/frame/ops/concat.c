@@ -153,6 +153,10 @@ static dk_status add_types(struct concat *concat, int32_t column, bool of_missin
         const struct col *values = at < 0 ? NULL : concat->frames[k].expression->columns[at];
         if (!values || column_is_missing(values) != of_missing)
             continue;
+        if (of_missing && type_is_float(values->type)) { /* NaN is no category, as in pandas */
+            const struct logical_type had = type_lookup(concat->dk, *type);
+            *type = uncategorized_type(&had);
+        }
         if (!of_missing || *type == DK_TYPE_COUNT ||
             (!(type_is_decimal(*type) && type_is_float(values->type)) &&
              type_common(concat->dk, *type, values->type, COMBINE_VALUES) != DK_TYPE_COUNT))
@@ -229,14 +233,18 @@ static dk_status cast_to_result(const struct concat *concat, int32_t column,
     return cast_column(concat->dk, values, type, out, err);
 }
 
-/* What `joined`, a column of the frame that `part` went into, is made of. NULL: out of memory. */
-static const struct col *column_in_part(const struct concat *concat, const struct col *joined,
-                                        const struct dk_expression *part)
+/* What `joined`, a column of the frame that `part` went into, is made of. It may have been given
+ * another logical type since. */
+static dk_status column_in_part(const struct concat *concat, const struct col *joined,
+                                const struct dk_expression *part, const struct col **out,
+                                dk_error *err)
 {
     const struct col *days = date32_of(joined);
-    return days ? date32_widen_like(concat->dk->expressions, part->columns[days->number], joined,
-                                    joined->type)
-                : part->columns[joined->number];
+    if (!days)
+        return column_mark(concat->dk, part->columns[joined->number], joined->type, out, err);
+    *out = date32_widen_like(concat->dk->expressions, part->columns[days->number], joined,
+                             joined->type);
+    return *out ? DK_OK : error_nomem(err);
 }
 
 /* `part` is what the rows of a frame are made of: the frame itself, or one of those it joined. */
@@ -252,8 +260,8 @@ static dk_status fill_column(const struct concat *concat, int32_t frame,
     }
     const struct col *values = expression->columns[at];
     if (part != expression)
-        values = column_in_part(concat, values, part);
-    return values ? cast_to_result(concat, column, values, out, err) : error_nomem(err);
+        DK_TRY(column_in_part(concat, values, part, &values, err));
+    return cast_to_result(concat, column, values, out, err);
 }
 
 /* A frame with the columns of the result, and in front of them its labels if they are to be

@@ -132,9 +132,52 @@ static dk_status moved_dates(dk_context *dk, struct trial *trial)
     return compute_rows(dk_max(dk_groupby_column(df, "price")), 1);
 }
 
+static dk_status known_categories(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    dk_table *table = NULL;
+    dk_type_info info;
+    DK_TRY(read_strings(dk, &df));
+    dk_frame days = dk_astype(dk_col(df, "day"), DK_CATEGORY);
+    DK_TRY(dk_compute(days, NULL, &table));
+    days = dk_with_categories(days, table, DK_CATEGORIES_RECODED);
+    dk_table_unref(table);
+    DK_TRY(built(days));
+    dk_type_describe(dk, dk_frame_column_dtype(days, 0), &info);
+    assert_int_equal(info.id, DK_ID_CATEGORY);
+    DK_TRY(dk_type_categories(dk, info.marked, &table, NULL));
+    dk_table_unref(table);
+    DK_TRY(compute_rows(dk_filter(days, dk_eq(days, dk_text(dk, "never"))), 0));
+    return compute_rows(dk_concat((dk_frame[]){df, dk_assign(df, "known", days)}, 2, NULL), 8);
+}
+
+static dk_status made_types(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    dk_type type, again;
+    dk_value description;
+    DK_TRY(dk_type_make(dk, DK_ID_PERIOD, "D", 1, &type, NULL));
+    assert_int_equal(type, 0x24004); /* as in released pickles */
+    DK_TRY(dk_type_make(dk, DK_ID_EXTENSION, "a\0b", 3, &type, NULL));
+    DK_TRY(dk_type_make(dk, DK_ID_EXTENSION, "a\0b", 3, &again, NULL));
+    assert_int_equal(type, again);
+    DK_TRY(read_strings(dk, &df));
+    DK_TRY(dk_frame_description(dk_astype(dk_col(df, "day"), type), &description, NULL));
+    dk_value_unref(description);
+    return refused(dk_type_make(dk, DK_ID_NUMBER, "", 0, &type, NULL), DK_EINVAL);
+}
+
 static const struct scenario scenarios[] = {
-    {"found_bytes", found_bytes}, {"summed", summed}, {"compared", compared},
-    {"exported", exported},       {"parsed", parsed}, {"moved_dates", moved_dates},
+    {"known_categories", known_categories},
+    {"made_types", made_types},
+    {"found_bytes", found_bytes},
+    {"summed", summed},
+    {"compared", compared},
+    {"exported", exported},
+    {"parsed", parsed},
+    {"moved_dates", moved_dates},
 };
 
 int main(void)

@@ -59,7 +59,7 @@ def example(dtype, index=None):
 def example_level(level):
     """Two made-up labels of a level."""
     name = _abi.dk_frame_column_name(level, 0)
-    labels = example(_arrow.dtype(_abi.dk_frame_column_dtype(level, 0)))
+    labels = example(whole_type(_abi.dk_frame_column_dtype(level, 0)))
     return labels.rename(None if name is None else _labels.label_of(name.decode()))
 
 
@@ -69,7 +69,7 @@ def example_index(frame):
     if nlevels > 1:
         levels = [_lifetime.Lazy(_abi.dk_index_level(frame, i)) for i in range(nlevels)]
         return with_known_categories(pd.MultiIndex.from_arrays([example_level(level._frame) for level in levels]), frame)
-    dtype = _arrow.dtype(_abi.dk_frame_index_dtype(frame))
+    dtype = whole_type(_abi.dk_frame_index_dtype(frame))
     labels = pd.Series(["a", "b"], dtype=dtype) if is_str(dtype) else example(dtype)
     name = _abi.dk_frame_index_name(frame)
     return pd.Index(labels, name=None if name is None else _labels.label_of(name.decode()))

@@ -206,7 +206,7 @@ class Casting(RowsBase):
                 return self.astype(dict.fromkeys(self._names(), dtype))
         elif knows_categories(dtype):
             return self._cast_to_categories(dtype)
-        elif lists_categories(self.dtype) and is_unknown_category(dtype):
+        elif lists_categories(self.dtype) and is_unknown_category(dtype) or is_extension(dtype) and dtype == self.dtype:
             return self._like(_abi.dk_astype(self._frame, self._kinds()[0]))
         if all(is_cast_here(of, dtype) for of in self._types()):
             return self._like(_abi.dk_astype(self._frame, _arrow.kind_of(dtype)))

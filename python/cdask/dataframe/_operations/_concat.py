@@ -21,10 +21,10 @@ from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._rowwise import by_position, rowwise
 from .._types._arrow_backed import kinds_of
-from .._types._categories import as_values, as_values_unless_equal, dtype_of
+from .._types._categories import as_values_unless_equal
 from .._types._integers import with_exact_columns, with_exact_indexes
 from ._dask_collections import own_rows
-from ._object_keys import as_objects, have_common_type
+from ._object_keys import as_objects, have_common_type, stacked_values
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,
@@ -89,7 +89,8 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
             raise TypeError(f"concat(): a {type(one).__name__} is in the list: only DataFrames and Series can be concatenated")
     side_by_side = axis in (1, "columns")
     if not side_by_side and len({one.ndim for one in given}) > 1:
-        given = [one.to_frame(0 if one.name is None else one.name) if one.ndim == 1 else one for one in given]
+        unnamed = 0 if any(one.ndim == 2 and 0 in list(one.columns) for one in given) else "0"
+        given = [one.to_frame(unnamed if one.name is None else one.name) if one.ndim == 1 else one for one in given]
     if keys is not None and not ignore_index:
         if len(keys := list(keys)) != len(dfs):
             raise ValueError(f"The length of the keys ({len(keys)}) must match the length of the objects to concatenate ({len(dfs)})")
@@ -266,12 +267,6 @@ def with_united_categories(rows: list[Any]) -> list[Any]:
         dtype = pd.CategoricalDtype(first.append(others).unique(), ordered=False)
         rows = [one.astype({name: dtype} if one.ndim == 2 else dtype) for one in rows]
     return rows
-
-
-def stacked_values(column: Any) -> Any:
-    """A categorical column as its values. Intervals, periods and times of day become strings."""
-    has_objects = dtype_of(column).categories.inferred_type in ("mixed", "mixed-integer", "decimal", "bytes", "complex")
-    return as_objects(column) if has_objects else as_values(column)
 
 
 def of_one_kind(rows: list[Any], name: Any) -> list[Any]:

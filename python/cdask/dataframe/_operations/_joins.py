@@ -26,7 +26,7 @@ from .._types._integers import with_common_keys, with_exact_columns, with_exact_
 from .._types._nullable import types_with_labels
 from ._concat import with_object_indexes
 from ._dask_collections import own_rows
-from ._object_keys import as_objects, has_objects, unified
+from ._object_keys import as_objects, has_objects, stacked_values, unified
 from ._sorting import SHUFFLES
 
 if TYPE_CHECKING:
@@ -166,7 +166,7 @@ class Joining(Collection):
         ours, other = with_values_beside_labels(ours, other, left_on, right_on, left_index, right_index)
         if left_index and right_index and are_numbers_and_strings(ours._index_type, other._index_type):
             ours, other = with_object_indexes([ours, other], of_tuples=False)
-        if not is_plain and any(map(_carried.is_any, [*types_with_labels(ours), *types_with_labels(other)])):
+        if not is_plain and any(map(_carried.is_pickled, [*types_with_labels(ours), *types_with_labels(other)])):
             named = [_labels.listed(own if on is None else on) or [name for name, _ in shared] for own in (left_on, right_on)]
             named = [[INDEX] if is_index else own for own, is_index in zip(named, (left_index, right_index))]
             ours, other = with_unified_keys(ours, other, *named)
@@ -355,7 +355,7 @@ def with_unified_keys(left: Any, right: Any, left_keys: list[Any], right_keys: l
     for ours, theirs in zip(left_keys, right_keys):
         pair = key_called(left, ours), key_called(right, theirs)
         if all(key is not None for key in pair) and any(map(has_objects, pair)):
-            pair = tuple(unified(*map(as_objects, pair)))
+            pair = tuple(unified(*(pair if pair[0]._kinds() == pair[1]._kinds() else map(as_objects, pair))))
             left, right = with_key(left, ours, pair[0]), with_key(right, theirs, pair[1])
     return left, right
 
@@ -369,7 +369,7 @@ def values_of_key(key: Any) -> Any:
 
 def conversion_beside(*dtypes: Any) -> Any:
     """How a categorical key becomes its values. Beside a key of strings, intervals match by their strings."""
-    return as_values if any(is_str(one) or isinstance(one, pd.StringDtype) for one in dtypes) else values_of_key
+    return stacked_values if any(is_str(one) or isinstance(one, pd.StringDtype) for one in dtypes) else values_of_key
 
 
 def with_values_beside_labels(ours: Any, other: Any, left_on: Keys, right_on: Keys, left_index: bool,

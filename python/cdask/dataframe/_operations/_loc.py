@@ -78,7 +78,7 @@ def rows_of(rows: Any, key: Any) -> Any:
         if hasattr(key, "dtype") and hasattr(key, "npartitions") and key.dtype in ("bool", "boolean"):
             return rows[key]
         key = computed(key)
-    if _carried.is_any(rows._index_type):
+    if _carried.is_pickled(rows._index_type):
         return rows_by_objects(rows, key)
     if isinstance(rows._index_type, pd.PeriodDtype):
         return of_periods(rows, key)

@@ -18,19 +18,22 @@ import pyarrow as pa
 from ... import _abi
 from ..._binding._warnings import advise
 from ..._conversion import _carried, _nested, _objects
+from ..._conversion._dtypes import has_mixed_categories, whole_type
+from ..._conversion._extensions import is_extension
 from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
 from .._calls._native import made_of
 from .._expression._kinds import new_series
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
+from .._types._categories import as_values, dtype_of
 from .._types._nullable import with_types
 
 MANY = 1_000_000  # objects in one task, of which the user is told
 
 
 def has_objects(column: Any) -> bool:
-    return _carried.is_any(column.dtype)
+    return _carried.is_pickled(column.dtype)
 
 
 def strings_of(objects: Any) -> Any:
@@ -82,11 +85,16 @@ def numbers_to_objects(column: pd.Series) -> pd.Series:
 def as_objects(column: Any) -> Any:
     """A lazy column of any type as Python objects. Integers and bools stay such beside missing values."""
     if has_objects(column):
-        return column
+        return column._like(_abi.dk_astype(column._frame, _carried.OBJECT))
     if isinstance(column.dtype, np.dtype) and column.dtype.kind in "iub":
         column = column.astype(type_with_na(column.dtype))
     function = numbers_to_objects if column.dtype.kind in "if" else to_objects
     return objects_of(rowwise(function, column, meta=pd.Series(["a"], dtype=STR, name=column.name)))
+
+
+def stacked_values(column: Any) -> Any:
+    """A categorical column as its values. Intervals, periods and times of day become strings."""
+    return as_objects(column) if has_mixed_categories(dtype_of(column)) else as_values(column)
 
 
 def have_common_type(columns: list[Any]) -> bool:
@@ -164,7 +172,8 @@ def unified(*columns: Any) -> list[Any]:
     """Lazy columns of objects, in which each value is the first one that equals it. The library can compare them then."""
     strings = [strings_of(column) for column in columns]
     distinct = stacked(strings).dropna().drop_duplicates(split_out=1)
-    return list(map(objects_of, replaced(strings, distinct[key_part(distinct).duplicated(keep=False)], first_equal)))
+    made = replaced(strings, distinct[key_part(distinct).duplicated(keep=False)], first_equal)
+    return [one._like(_abi.dk_astype(one._frame, column._kinds()[0])) for one, column in zip(made, columns)]
 
 
 def as_key(column: Any) -> Any:
@@ -185,11 +194,21 @@ def ranks(objects: np.ndarray, strings: np.ndarray, is_only_key: bool) -> np.nda
     return np.array([f"{number:016x}" for number in numbers.tolist()], object)
 
 
+def extension_ranks(objects: np.ndarray, strings: np.ndarray, of: Any) -> np.ndarray:
+    """The same for distinct values of an extension array, which has its own order."""
+    order = of.array_of(objects, np.zeros(len(objects), bool)).argsort()
+    return np.array([f"{number:016x}" for number in np.argsort(order).tolist()], object)
+
+
 def sort_key(column: Any, is_only_key: bool) -> Any:
     """A lazy column that the library sorts as pandas sorts `column`. The least and the greatest string are of two kinds of
     objects, if there are several."""
     if not _carried.is_objects(column.dtype):
         return column
+    if is_extension(column.dtype):
+        strings = strings_of(as_key(column))
+        ranked = functools.update_wrapper(functools.partial(extension_ranks, of=whole_type(column._kinds()[0])), extension_ranks)
+        return replaced([strings], stacked([strings]).dropna().drop_duplicates(split_out=1), ranked)[0]
     strings = strings_of(column := as_objects(column))
     is_compared = (strings == strings.min()) | (strings == strings.max()) | has_no_key(column).any()
     function = functools.update_wrapper(functools.partial(ranks, is_only_key=is_only_key), ranks)

@@ -10,6 +10,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _carried
+from ..._conversion._dtypes import has_mixed_categories
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._binding._lifetime import Handle
 from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
@@ -192,7 +193,9 @@ def by_calendar(operation, otherwise):
 
 def carries(thing):
     """Whether these are values that the library does not know, such as decimals."""
-    return any(map(_carried.is_carried, thing._types())) if isinstance(thing, Operators) else isinstance(thing, (Decimal, pd.Period))
+    if not isinstance(thing, Operators):
+        return isinstance(thing, (Decimal, pd.Period))
+    return any(_carried.is_carried(of) or has_mixed_categories(of) for of in thing._types())
 
 
 def with_unit_of_pandas(made, example):

@@ -10,7 +10,7 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _arrow, _carried, _labels, _logical
-from ..._conversion._extensions import is_extension
+from ..._conversion._extensions import Extension, is_extension
 from ..._conversion._type_info import has_arrow_mark, info, unmarked
 from ..._conversion._uuids import UUID
 from .._expression._index_levels import kinds_of_levels, levels_of, with_labels
@@ -50,6 +50,8 @@ def type_of_level(level: pd.Index) -> Any:
     """Its type, where times of day, decimals and bytes are told from other objects, and wide times from others."""
     if (backed := _logical.backed(level.dtype)) is not None and not _logical.is_wide(backed):
         return backed
+    if is_extension(level.dtype):
+        return Extension.of_array(level.array)
     if level.dtype == object and level.inferred_type in ("decimal", "bytes"):
         found = _carried.type_of(level.to_series())
         return found if are_numbers(found) else level.dtype
@@ -89,6 +91,8 @@ def plain_labels(labels: Iterable[Any], dtype: Any) -> pd.Series:
     """What stands for labels of an index of this type.   Errors: TypeError, ValueError: they are others."""
     of = object if _carried.is_any(dtype) else None
     column = labels if isinstance(labels, pd.Series) else pd.Series(list(labels), dtype=of)
+    if is_extension(dtype):
+        return _carried.encoded(column, dtype)
     return _carried.encoded(column.astype(_logical.as_in_pandas(dtype)), dtype) if are_numbers(dtype) else column
 
 

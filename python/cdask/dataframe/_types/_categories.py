@@ -8,7 +8,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _arrow
-from ..._conversion._dtypes import knows_categories, lists_categories
+from ..._conversion._dtypes import has_mixed_categories, knows_categories, lists_categories
 from ..._conversion._type_info import has_nullable_categories
 from ..._conversion._words import OF_OBJECTS
 from ..._support._pandas_versions import STR, is_str
@@ -28,8 +28,9 @@ def with_categories(column: Any, dtype: pd.CategoricalDtype, how: int = _abi.DK_
 
 def in_order_like(aggregate: Any, column: Any) -> Any:
     """First or last values of `column`, with its categories if these are listed or ordered. An aggregate has only the values."""
-    if aggregate.dtype != "category" or not (lists_categories(column.dtype) or is_ordered(column)):
+    if not (lists_categories(column.dtype) or is_ordered(column)):
         return aggregate
+    aggregate = aggregate.astype("category")
     if not knows_categories(column.dtype):
         aggregate = with_categories(aggregate, dtype_of(column), _abi.DK_CATEGORIES_RECODED)
     return aggregate._like(_abi.dk_astype(aggregate._frame, kinds_of(column)[0]))
@@ -105,7 +106,8 @@ def as_values_unless_equal(rows: list[Any], names: list[Any], convert: Any = as_
         return one[name] if one.ndim == 2 else one
     columns = [column_of(one, name) for one, name in zip(rows, names)]
     are_categories = [isinstance(column.dtype, pd.CategoricalDtype) for column in columns]
-    if not any(map(needs_rows, columns)) or any(is_str(column.dtype) for column in columns):
+    types = [column.dtype for column in columns]
+    if not any(map(needs_rows, columns)) or any(map(is_str, types)) and not any(map(has_mixed_categories, types)):
         return rows
     if all(are_categories) and stay_categories(columns):
         return rows
