@@ -26,7 +26,8 @@ extern "C" {
 #endif
 
 /* Returns the nested type of this name. Its number means nothing in other contexts. DK_TYPE_COUNT:
- * there is no such type, memory ran out, or the context already has 8,191 nested types. */
+ * there is no such type, memory ran out, or the context already has 8,191 types of this function
+ * and dk_type_make(). */
 DK_API dk_type dk_type_nested(dk_context *dk, const char *name);
 
 /* Returns the name of a nested type, such as dk_frame_column_dtype() gives; NULL: it is another

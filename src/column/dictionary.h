@@ -17,6 +17,8 @@ void word_set_deinit(struct word_set *set);
 /* Adds the words the set lacks and writes the number of each into `numbers` (NULL: not wanted). */
 dk_status word_set_add(struct word_set *set, const struct view *words,
                        int32_t *numbers) DK_NODISCARD;
+/* The number of a word; -1: the set lacks it. */
+int32_t word_set_find(const struct word_set *set, const char *bytes, size_t nbytes);
 
 /* Appends the codes of a category view to `vec`, whose dictionary grows by the words it lacks: a
  * vec without one takes over the view's, and a view without one holds missing values only. Room for

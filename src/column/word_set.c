@@ -78,3 +78,8 @@ dk_status word_set_add(struct word_set *set, const struct view *words, int32_t *
     }
     return DK_OK;
 }
+
+int32_t word_set_find(const struct word_set *set, const char *bytes, size_t nbytes)
+{
+    return set->nslots ? (int32_t)*find_slot(set, bytes, nbytes) - 1 : -1;
+}

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "column/functions/rules.h"
 #include "column/functions/categories.h"
+#include "column/dictionary.h"
 
 static dk_status recode_rule(struct function_use *use, dk_error *err)
 {
@@ -14,28 +15,63 @@ static dk_status recode_rule(struct function_use *use, dk_error *err)
     return error_set(err, DK_ETYPE, "recode takes a categorical column and encoded categories");
 }
 
+struct codes {
+    struct column *categories;
+    struct word_set numbered;
+};
+
+static void release_categories(void *state)
+{
+    struct codes *codes = state;
+    struct memory *memory = codes->numbered.words.memory;
+    column_unref(codes->categories);
+    word_set_deinit(&codes->numbered);
+    memory_free(memory, codes, sizeof(*codes));
+}
+
 static dk_status prepare_categories(struct memory *memory, const struct column_function *function,
                                     const struct view *const *inputs, int32_t ninputs, void **state,
                                     dk_error *err)
 {
     (void)function, (void)ninputs;
     struct logical_type type = {.parameters = word_at(inputs[1], 0)};
+    struct codes *codes = memory_alloc(memory, sizeof(*codes));
+    if (!codes)
+        return error_nomem(err);
+    word_set_init(&codes->numbered, memory);
     dk_status status = categories_decode(memory, &type);
-    if (status == DK_EPARSE)
-        return error_set(err, status, "recode: the categories are malformed");
-    *state = type.categories;
-    return status == DK_OK ? DK_OK : error_nomem(err);
+    codes->categories = type.categories;
+    if (status == DK_OK && word_set_add(&codes->numbered, &type.categories->view, NULL) == DK_OK) {
+        *state = codes;
+        return DK_OK;
+    }
+    release_categories(codes);
+    return status == DK_EPARSE ? error_set(err, status, "recode: the categories are malformed")
+                               : error_nomem(err);
 }
 
+/* Rows are looked up, and not dictionaries, which may be much longer than a morsel. */
 static dk_status recode(const void *state, const struct view *in, struct vec *out, dk_error *err)
 {
-    struct column *categories = (struct column *)(uintptr_t)state; /* only its count changes */
-    return categories_recode(categories, in, out) == DK_OK ? DK_OK : error_nomem(err);
-}
-
-static void release_categories(void *state)
-{
-    column_unref(state);
+    const struct codes *codes = state;
+    if (vec_reset(out, in->nrows) != DK_OK)
+        return error_nomem(err);
+    column_unref(out->dictionary);
+    out->dictionary = column_ref(codes->categories);
+    int32_t *to = out->data;
+    for (int64_t i = 0; i < in->nrows; i++) {
+        to[i] = 0;
+        if (view_is_null(in, i)) {
+            vec_set_null(out, i);
+            continue;
+        }
+        struct word value = word_at(in, i);
+        to[i] = word_set_find(&codes->numbered, value.bytes, value.nbytes);
+        if (to[i] < 0)
+            return categories_recode(codes->categories, in, out) == DK_OK ? DK_OK
+                                                                          : error_nomem(err);
+    }
+    return DK_OK;
 }
 
 static const struct prepared_kernel recoding = {prepare_categories, recode, release_categories};

@@ -227,10 +227,15 @@ def by_pandas(operation, lazy, other, args, kwargs):
 
 def or_by_pandas(operation, method):
     """`method`, an operator of two operands. pandas computes it for the types that the library refuses."""
+    is_comparison = operation.__name__ in COMPARISONS
+
     @functools.wraps(method)
     def either(self, other, *args, **kwargs):
         if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
+        if is_comparison and any(map(has_mixed_categories, self._types())):
+            if (made := by_pandas(operation, self, other, args, kwargs)) is not None:
+                return made
         made = dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
         if IS_PANDAS_2 and isinstance(other, (datetime.datetime, datetime.timedelta)) and type(made).__name__ == "Series":
             return with_unit_of_pandas(made, lambda: operation(self._example(), other))

@@ -70,6 +70,17 @@ bool category_has_texts(const struct view *words)
     return true;
 }
 
+bool category_has_objects(const struct view *words)
+{
+    static const char head[] = "\3~object|";
+    for (int64_t i = 0; i < words->nrows; i++) {
+        struct word word = word_at(words, i);
+        if (word.nbytes > strlen(head) && memcmp(word.bytes, head, strlen(head)) == 0)
+            return true;
+    }
+    return false;
+}
+
 dk_status category_write(const struct view *values, struct vec *out)
 {
     char head[HEAD_MAX];

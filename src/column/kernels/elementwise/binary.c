@@ -16,6 +16,10 @@ static dk_status compare_values(enum binary_op op, const struct view *a, const s
 {
     const struct view *category = a->type == DK_CATEGORY ? a : b;
     struct column *values = NULL;
+    if (category_has_objects(&category->dictionary->view))
+        return error_set(err, DK_ETYPE,
+                         "categories of Python objects can be compared with numbers and times only "
+                         "if they are known: call cat.as_known() first");
     if (category_values(out->memory, category, &values) != DK_OK)
         return error_nomem(err);
     const struct view *view = &values->view;
