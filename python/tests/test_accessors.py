@@ -11,7 +11,7 @@ import cdask.dataframe as dd
 # What the methods of pandas are called with; all others have no arguments.
 TEXTS = {
     "cat": ((), {"sep": "-"}), "center": ((8,), {}), "contains": ((r"[ab]\d",), {}), "count": (("a",), {}),
-    "endswith": (("b",), {}),
+    "encode": (("utf-8",), {}), "endswith": (("b",), {}),
     "extract": ((r"([ab])(\d)",), {}), "extractall": ((r"([ab])(\d)",), {}), "find": (("a",), {}), "findall": ((r"[ab]\d",), {}),
     "fullmatch": ((r"a.*",), {}), "get": ((1,), {}), "get_dummies": ((" ",), {}), "index": (("",), {}), "join": (("-",), {}),
     "ljust": ((8,), {}), "match": ((r"a\d",), {}), "normalize": (("NFC",), {}), "pad": ((8,), {}), "partition": ((" ",), {}),
@@ -23,8 +23,8 @@ TIMES = {
     "as_unit": (("ns",), {}), "to_period": (("M",), {}), "ceil": (("h",), {}), "floor": (("D",), {}), "round": (("min",), {}),
     "strftime": (("%Y %j",), {}),
     "tz_localize": (("Europe/Berlin", "NaT", "NaT"), {}), "tz_convert": (("Asia/Tokyo",), {})}
-OBJECTS = {"findall", "rsplit", "split", "timetz", "to_pydatetime"}
-REFUSED = {"encode", "decode", "to_pytimedelta", "freq"}
+OBJECTS = {"encode", "findall", "rsplit", "split", "timetz", "to_pydatetime"}
+REFUSED = {"decode", "to_pytimedelta", "freq"}
 
 
 def table(seed: int) -> pd.DataFrame:

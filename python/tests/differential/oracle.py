@@ -372,8 +372,8 @@ def cast(column, to):
     if to in INTS | TIMES and (name in INTS or name in FLOATS) and not fits(column, to):
         raise Unfit("out of range")
     there = np.trunc(column) if to in INTS and name in FLOATS else column.dropna()  # -0.5 is an unsigned 0 too
-    if name == "datetime64[ns]" and to == "str" and (there == there.dt.floor("D")).all():
-        made = there.dt.strftime("%Y-%m-%d").astype("str")
+    if name in TIMES and to == "str" and (there == there.dt.floor("D")).all():
+        made = there.astype("str")
     elif name in TIMES and to == "str":
         made = there.map(str).astype("str")  # the digits of a value do not hang on the others
     elif name == "category" and to != "str":

@@ -12,6 +12,7 @@ from ..._conversion._extensions import is_extension
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
 from .._calls._hive_keys import beside_values
 from .._expression._kinds import RowsBase, SeriesBase
+from .._functions._dispatch import dispatch
 from .._functions._in_pass import called_where
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
@@ -29,16 +30,20 @@ def is_cast_here(of, dtype):
         return False
     if of.kind != "M" and isinstance(pd.api.types.pandas_dtype(dtype), pd.DatetimeTZDtype):
         return False  # what has no zone is meant as in that one
-    if _arrow.is_dates(of):
+    if _arrow.is_dates(of) or of.kind in "mM":
         return _arrow.plain_kind_of(dtype) != _abi.DK_TEXT
-    if of.kind == "M":
-        return _arrow.kind_of(dtype) != _abi.DK_TEXT
     return not (is_nullable_integer(dtype) and of.kind == "f")
 
 
 def converted(column, dtype, meta=None):
     """astype() of a column by pandas, which gives what `meta` says."""
     return rowwise(Method(None, "astype"), column, dtype, meta=meta)
+
+
+def cast_by_pandas(rows: Any, dtype: Any) -> Any:
+    """Bytes of a fixed width become objects, since the width depends on the partition."""
+    made = rows.astype(dtype)
+    return made.astype(object) if pd.api.types.pandas_dtype(dtype).kind == "S" else made
 
 
 def only_column_as(table: pd.DataFrame, dtype: Any) -> pd.Series:
@@ -55,13 +60,15 @@ def floats_as_integers(column: Any, dtype: Any) -> Any:
 
 
 def times_as_texts(rows):
-    """Times as texts. As in pandas they are days if no value of a column without a zone has a time of day."""
+    """Dates, timestamps or durations as strings. As in pandas, a column of whole days without a zone shows no clock."""
+    if _arrow.is_dates(rows.dtype):
+        return rows.dt.strftime("%Y-%m-%d")
     made = rows._like(_abi.dk_astype(rows._frame, _abi.DK_TEXT))
     if isinstance(rows.dtype, pd.DatetimeTZDtype):
         return made
-    days = rows.dt.strftime("%Y-%m-%d")
+    days = native("str.rstrip", made, "+0: ") if rows.dtype.kind == "m" else native("dt.strftime", rows, "%Y-%m-%d")
     has_times = (rows.dt.floor("D") < rows).any()
-    return days.mask(has_times, made).rename(rows.name)
+    return rows._of_values(native("mask", days, has_times, made).rename(rows.name))
 
 
 def is_named(dtype, of):
@@ -195,7 +202,8 @@ class Casting(RowsBase):
                 if not isinstance(self, SeriesBase):
                     return self.astype(dict.fromkeys(self._names(), dtype))
                 return self._cast(dtype).fillna(missing_as_string(self.dtype))
-            return with_marks_of(self._cast(dtype), self) if dtype == "category" else self._cast(dtype)
+            made = dispatch(lambda: self._cast(dtype), lambda: rowwise(cast_by_pandas, self, dtype))
+            return with_marks_of(made, self) if dtype == "category" else made
         known = set(self._names())
         return self._assigned({_labels.meant(name, known): self[name].astype(of, wide_times=wide_times)
                                for name, of in dtype.items()})
@@ -223,11 +231,9 @@ class Casting(RowsBase):
                 return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
             made = cast_natively(self, dtype)
             return converted(self, _carried.plain_dtype(dtype)) if made is None else made
-        if _arrow.is_dates(self.dtype) and _arrow.plain_kind_of(dtype) == _abi.DK_TEXT:
-            strings = self.dt.strftime("%Y-%m-%d")
+        if (_arrow.is_dates(self.dtype) or self.dtype.kind in "mM") and _arrow.plain_kind_of(dtype) == _abi.DK_TEXT:
+            strings = times_as_texts(self)
             return strings if _arrow.kind_of(dtype) == _abi.DK_TEXT else strings._cast(dtype)
-        if self.dtype.kind == "M" and _arrow.kind_of(dtype) == _abi.DK_TEXT:
-            return times_as_texts(self)
         dtype = pd.api.types.pandas_dtype(dtype)
         if self._kinds()[0] in (_abi.DK_FLOAT32, _abi.DK_FLOAT64) and dtype.name.startswith("Int"):
             return floats_as_integers(self, dtype)

@@ -44,8 +44,7 @@ class Texts(Cutting):
         self._series = series.astype("string") if has_nullable_categories(kinds_of(series)[0]) else series
 
     def __getattr__(self, name: str) -> Any:
-        why = {"compute() and continue with pandas": "encode",
-               "use a column of bytes, or compute() and continue with pandas": "decode"}
+        why = {"use a column of bytes, or compute() and continue with pandas": "decode"}
         raise missing(self, name, why, pd.Series.str)
 
     def __getitem__(self, key: int | slice) -> Series:
@@ -111,6 +110,7 @@ class Texts(Cutting):
     center = row_method("Series.str", "center")
     contains = row_method("Series.str", "contains")
     count = row_method("Series.str", "count")
+    encode = row_method("Series.str", "encode")
     endswith = row_method("Series.str", "endswith")
     extract = row_method("Series.str", "extract")
     find = row_method("Series.str", "find")

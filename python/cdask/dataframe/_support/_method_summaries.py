@@ -30,6 +30,7 @@ SUMMARIES: dict[str | None, dict[str, str]] = {
         "center": "Pads strings on both sides to a width.",
         "contains": "Tests whether each string contains a pattern.",
         "count": "Counts how often a pattern occurs in each string.",
+        "encode": "Encodes each string to bytes.",
         "endswith": "Tests whether each string ends with a suffix.",
         "extract": "Extracts the groups of a regular expression's first match.",
         "find": "Returns the position of the first occurrence of a substring, or -1.",
