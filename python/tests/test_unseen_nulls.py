@@ -9,7 +9,7 @@ LARGE = 2**62 + 1
 ADVICE = 'astype\\("float64"\\)'
 CALLS = {"mul": lambda df: df.n * 4, "add": lambda df: df.n + df.n, "sub": lambda df: -df.n - df.n, "pow": lambda df: df.n ** 2,
          "filter": lambda df: df.k[df.n * 2 > 0], "sum": lambda df: df[["n"]].sum(), "prod": lambda df: df[["n"]].prod(),
-         "cumsum": lambda df: df.n.cumsum(),
+         "cumsum": lambda df: df.n.cumsum(), "cumprod": lambda df: df.cumprod().n,
          "group sum": lambda df: df.groupby("k").n.sum(), "group prod": lambda df: df.groupby("k").n.prod(),
          "transform": lambda df: df.groupby("k").n.transform("prod"),
          "group cumsum": lambda df: df.groupby("k").n.cumsum(), "group cumprod": lambda df: df.groupby("k").n.cumprod()}
@@ -49,8 +49,9 @@ def test_overflow_is_an_error_only_with_a_null(tmp_path, source, name):
         call(source(rows_of(LARGE, None), tmp_path)).compute()
 
 
-@pytest.mark.parametrize("call", [CALLS["group prod"], CALLS["group cumprod"],
+@pytest.mark.parametrize("call", [CALLS["cumprod"], CALLS["group prod"], CALLS["group cumprod"],
                                   lambda df: df.n.mul(df.n, fill_value=1), lambda df: df.mul(df.n, axis=0).n,
+                                  lambda df: df.assign(k=df.n).sum(axis=1), lambda df: df.assign(k=df.n).prod(axis=1),
                                   lambda df: df.set_index(df.k.astype("datetime64[s]")).n.resample("1s").prod()])
 def test_products_with_known_nulls(call):
     rows = rows_of(5, None)

@@ -39,3 +39,18 @@ def test_shuffle(wide):
     groups = rows.groupby(keys, dropna=False).ngroup()
     parts = [part.compute() for part in lazy.shuffle(keys).row.partitions]
     assert sum(map(len, parts)) == 40 and sum(groups[part].nunique() for part in parts) == 16
+
+
+@pytest.mark.parametrize("how, broadcast", [("inner", None), ("outer", False)])
+def test_merge(wide, how, broadcast):
+    lazy, rows, keys = wide
+    made = lazy.merge(lazy[lazy.row < 9], on=keys, how=how, broadcast=broadcast)[["row_x", "row_y"]].compute()
+    expected = rows.merge(rows[:9], on=keys, how=how)[["row_x", "row_y"]]
+    assert sorted(made.fillna(-1).values.tolist()) == sorted(expected.fillna(-1).values.tolist())
+
+
+def test_merge_asof(wide):
+    lazy, rows, keys = wide
+    made = dd.merge_asof(lazy, lazy.assign(earlier=lazy.row), on="row", by=keys, allow_exact_matches=False)
+    expected = rows.groupby(keys, dropna=False).row.shift(fill_value=-1)
+    assert made[["row", "earlier"]].compute().sort_values("row").earlier.fillna(-1).tolist() == expected.tolist()

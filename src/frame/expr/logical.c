@@ -126,11 +126,6 @@ static dk_status call_named(dk_context *dk, const char *name, const struct col *
     return column_call(dk, function, inputs, ninputs, out, err);
 }
 
-static bool is_called(const struct logical_call *call, const char *name)
-{
-    return strcmp(call->function->name, name) == 0;
-}
-
 /* ---- casts ---- */
 
 /* Whether every stored value stays as it is, and is one of the new type. */
@@ -380,7 +375,8 @@ static dk_status adapt_literal(const struct logical_call *call, dk_type type,
 static dk_status lower_choice(const struct logical_call *call, const struct col **out)
 {
     const struct col *inputs[3] = {NULL};
-    int32_t last = call->ninputs == 3 || is_called(call, "fillna") ? call->ninputs - 1 : 0;
+    int32_t last =
+        call->ninputs == 3 || call->function->id == FUNCTION_FILLNA ? call->ninputs - 1 : 0;
     memcpy(inputs, call->inputs, (size_t)call->ninputs * sizeof(*inputs));
     DK_TRY(adapt_literal(call, inputs[0]->type, &inputs[last]));
     dk_type type = logical_common_type(inputs[0]->type, inputs[last]->type);
@@ -399,8 +395,7 @@ static dk_status lower_choice(const struct logical_call *call, const struct col 
 
 static bool is_field(const struct column_function *function)
 {
-    const struct column_function *year = function_find("dt.year");
-    return year && function->rule == year->rule && strcmp(function->name, "dt.business_day") != 0;
+    return function->id == FUNCTION_DT_FIELD && function->op != DT_BUSINESS_DAY;
 }
 
 static dk_status lower_field(const struct logical_call *call, const struct col **out)
@@ -410,7 +405,7 @@ static dk_status lower_field(const struct logical_call *call, const struct col *
     const struct col *parts[2] = {NULL, NULL};
     DK_TRY(call_kernel(dk, "fold", inputs, 2, DK_TYPE_COUNT, &parts[0], call->err));
     DK_TRY(column_call(dk, call->function, parts, 1, out, call->err));
-    if (!is_called(call, "dt.year"))
+    if (call->function->op != DT_YEAR)
         return DK_OK;
     parts[0] = *out;
     DK_TRY(call_kernel(dk, "folded_years", inputs, 2, DK_TYPE_COUNT, &parts[1], call->err));
@@ -432,7 +427,7 @@ dk_status logical_lower(const struct logical_call *call, const struct col **out)
     const struct column_function *function = call->function;
     dk_type first = call->inputs[0]->type;
     *out = NULL;
-    if (is_called(call, "astype"))
+    if (call->function->id == FUNCTION_ASTYPE)
         return lower_astype(call, out);
     if (function->kernel == binary_kernel && binary_is_compare((enum binary_op)function->op))
         return logical_lower_comparison(call, out);
@@ -441,34 +436,18 @@ dk_status logical_lower(const struct logical_call *call, const struct col **out)
     if (function->kernel == binary_kernel && !binary_is_logic((enum binary_op)function->op))
         return has_input(call, type_is_decimal) ? lower_decimal_arithmetic(call, out)
                                                 : lower_time_arithmetic(call, out);
-    if (is_called(call, "where") || is_called(call, "mask") || is_called(call, "fillna"))
+    if (call->function->id == FUNCTION_WHERE || call->function->id == FUNCTION_MASK ||
+        call->function->id == FUNCTION_FILLNA)
         return lower_choice(call, out);
-    if (type_is_decimal(first) && is_called(call, "round"))
+    if (type_is_decimal(first) && call->function->id == FUNCTION_ROUND)
         return lower_round(call, out);
-    if (type_is_decimal(first) && (is_called(call, "neg") || is_called(call, "abs")))
+    if (type_is_decimal(first) &&
+        (call->function->id == FUNCTION_NEG || call->function->id == FUNCTION_ABS))
         return lower_sign(call, out);
     if (type_is_wide(first) && type_base(type_narrowed(first)) == DK_TIMESTAMP &&
         is_field(function))
         return lower_field(call, out);
     return DK_OK;
-}
-
-bool logical_call_is_total(const struct col *call)
-{
-    const char *name = call->function->name;
-    if (strncmp(name, PREFIX, strlen(PREFIX)) != 0)
-        return false;
-    name += strlen(PREFIX);
-    if (type_plain(call->type) == DK_BOOL || strcmp(name, "fold") == 0 || date32_of(call))
-        return true;
-    if (strcmp(name, "cast") == 0 &&
-        (type_is_float(type_plain(call->type)) || type_without_arrow(call->type) == BINARY_TYPE))
-        return true;
-    if (strcmp(name, "cast") == 0 && type_is_date32(call->type))
-        return type_is_temporal(call->inputs[0]->type); /* any nanoseconds are a day */
-    bool widens = strcmp(name, "add") == 0 || strcmp(name, "sub") == 0 || strcmp(name, "mul") == 0;
-    return widens && type_is_decimal(call->type) &&
-           decimal_precision(call->type) < DECIMAL_DIGITS_MAX;
 }
 
 /* ---- aggregates ---- */

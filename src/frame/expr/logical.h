@@ -51,9 +51,6 @@ dk_status logical_aggregate(dk_context *dk, const struct rowset *rows, enum agg 
                             const struct col *column, const struct col **out,
                             dk_error *err) DK_NODISCARD;
 
-/* Whether it is a call of logical_functions that no values make fail. */
-bool logical_call_is_total(const struct col *call);
-
 /* `table`, computed from `result`, with its logical types.   Errors: DK_ENOMEM. */
 dk_status logical_result(dk_frame result, dk_table *table, dk_table **out) DK_NODISCARD;
 

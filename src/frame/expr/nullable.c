@@ -16,33 +16,32 @@ static bool is_one_of(const char *name, const char *const *names)
 static bool has_na_argument(const struct column_function *function, const struct col *const *inputs,
                             int32_t ninputs)
 {
-    static const char *const searches[] = {"str.contains",   "str.match",    "str.fullmatch",
-                                           "str.startswith", "str.endswith", NULL};
-    return is_one_of(function->name, searches) && ninputs > 2 && inputs[2]->type == DK_BOOL;
+    return function->takes_na && ninputs > 2 && inputs[2]->type == DK_BOOL;
+}
+
+static bool tests_membership(const struct column_function *function)
+{
+    return function->id == FUNCTION_ISIN || function->id == FUNCTION_ISIN_SET;
 }
 
 dk_type nullable_result(const struct column_function *function, const struct col *const *inputs,
                         int32_t ninputs, dk_type found)
 {
     /* They say whether values are missing, or which type is wanted. */
-    static const char *const others[] = {"isna",         "notna",   "astype",
-                                         "to_numeric",   "row_key", "row_key_with_missing",
-                                         "row_key_part", NULL};
-    /* Only the first input has values that the result may have. */
-    static const char *const choices[] = {"where", "mask", "clip", "fillna", NULL};
-    static const char *const replacing[] = {"where", "mask", "fillna", NULL};
-    if (is_one_of(function->name, others))
+    if (function_is_null_test(function) || function->joins_keys ||
+        function->id == FUNCTION_ASTYPE || function->id == FUNCTION_TO_NUMERIC ||
+        function->id == FUNCTION_ROW_KEY_PART)
         return found;
-    if (strcmp(function->name, "lookup") == 0)
+    if (function->id == FUNCTION_LOOKUP)
         return inputs[2]->type;
-    if (is_one_of(function->name, choices) &&
+    if (function_is_choice(function) &&
         (type_is_carried(inputs[0]->type) || type_base(inputs[0]->type) == DK_CATEGORY))
         return found == type_plain(inputs[0]->type) ? inputs[0]->type : found;
     bool is_nullable = false, is_arrow = false;
-    if (strncmp(function->name, "isin", 4) == 0 &&
+    if (tests_membership(function) &&
         (type_base(inputs[0]->type) == DK_TEXT || type_is_temporal(inputs[0]->type)))
         return found;
-    int32_t count = is_one_of(function->name, choices) ? 1 : ninputs;
+    int32_t count = function_is_choice(function) ? 1 : ninputs;
     for (int32_t i = 0; i < count; i++) {
         is_nullable |=
             type_is_nullable(inputs[i]->type) && type_base(inputs[i]->type) != DK_CATEGORY;
@@ -51,7 +50,7 @@ dk_type nullable_result(const struct column_function *function, const struct col
     if (is_arrow)
         return type_with_arrow(type_with_na(found));
     /* The <NA> of other numbers stay <NA>. */
-    if (is_one_of(function->name, replacing) && type_is_number(found))
+    if (function_is_choice(function) && function->id != FUNCTION_CLIP && type_is_number(found))
         is_nullable |= type_is_nullable(inputs[ninputs - 1]->type) &&
                        type_is_number(type_plain(inputs[ninputs - 1]->type));
     return is_nullable ? type_with_na(found) : found;
@@ -60,20 +59,18 @@ dk_type nullable_result(const struct column_function *function, const struct col
 const char *nullable_mend(const struct column_function *function, const struct col *const *inputs,
                           int32_t ninputs, dk_type result)
 {
-    static const char *const whole[] = {"astype",     "isin",        "isin_set", "where",
-                                        "mask",       "clip",        "fillna",   "missing_of",
-                                        "missing_or", "missing_and", "lookup",   NULL};
     if (type_without_arrow(result) != type_with_na(DK_BOOL) ||
         has_na_argument(function, inputs, ninputs))
         return NULL;
     /* As a plain bool NaN is true. */
-    if (strcmp(function->name, "astype") == 0 && type_is_float(type_plain(inputs[0]->type)))
+    if (function->id == FUNCTION_ASTYPE && type_is_float(type_plain(inputs[0]->type)))
         return "missing_of";
-    if (is_one_of(function->name, whole))
+    if (function_is_choice(function) || tests_membership(function) || function->only_adds_nulls ||
+        function->id == FUNCTION_ASTYPE || function->id == FUNCTION_LOOKUP)
         return NULL;
-    if (strcmp(function->name, "and") == 0)
+    if (function->id == FUNCTION_AND)
         return "missing_and";
-    return strcmp(function->name, "or") == 0 ? "missing_or" : "missing_of";
+    return function->id == FUNCTION_OR ? "missing_or" : "missing_of";
 }
 
 static bool is_nothing(const struct col *column)
@@ -99,19 +96,14 @@ bool foreign_is_key(dk_type type)
 dk_status foreign_check(const struct column_function *function, const struct col *const *inputs,
                         int32_t ninputs, dk_error *err)
 {
-    /* They look at missing values, or choose whole values. */
-    static const char *const any[] = {"isna", "notna", NULL}, *const choices[] = {"where", "mask",
-                                                                                  NULL};
-    static const char *const compared[] = {
-        "eq", "ne", "lt", "le", "gt", "ge", "row_key", "row_key_with_missing", NULL};
     for (int32_t i = 0; i < ninputs; i++) {
-        if (!type_is_foreign(inputs[i]->type) || is_one_of(function->name, any) ||
-            (is_one_of(function->name, choices) && i != 1 && are_alike(inputs, ninputs, 2)))
+        if (!type_is_foreign(inputs[i]->type) || function_is_null_test(function) ||
+            (function->nulls == NULLS_WITHOUT_OTHER && i != 1 && are_alike(inputs, ninputs, 2)))
             continue;
-        bool is_row_key = strncmp(function->name, "row_key", 7) == 0;
-        if (is_one_of(function->name, compared) &&
-            (is_row_key ? foreign_is_key(inputs[i]->type)
-                        : !type_is_opaque(inputs[i]->type) && are_alike(inputs, ninputs, 1)))
+        if (function->joins_keys
+                ? foreign_is_key(inputs[i]->type)
+                : function_is_comparison(function) && !type_is_opaque(inputs[i]->type) &&
+                      are_alike(inputs, ninputs, 1))
             continue;
         return error_set(
             err, DK_ETYPE,

@@ -15,11 +15,12 @@ from ..._support import _advice
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
 from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import operand, refuse
-from .._calls._gaps import as_floats, as_numbers
+from .._calls._gaps import as_floats, as_numbers, places_with_gaps
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
 from .._functions._dispatch import dispatch, on_partitions
 from .._functions._gather import gathered
+from .._functions._checked_method import CheckedMethod
 from .._support._documents import documented
 from .._support._typed import type_with_na
 from .._types._categories import as_values, is_ordered
@@ -68,7 +69,11 @@ def of_rows(name: str, rows: Any, **options: Any) -> Any:
     if name in ("min", "max") and not options.get("numeric_only"):  # to pandas, Decimal objects are not numeric
         rows = with_common_scale(rows)
     moves_columns = name in ("shift", "diff")  # which keep their types
-    return on_partitions(name, rows if moves_columns else of_one_type(rows), axis=1, **options)
+    rows = rows if moves_columns else of_one_type(rows)
+    places = places_with_gaps(rows) if name in ("sum", "prod", "cumsum", "cumprod") else []
+    if places:
+        return rowwise(CheckedMethod(name, [places]), rows, axis=1, **options)
+    return on_partitions(name, rows, axis=1, **options)
 
 
 def of_one_type(rows: Any) -> Any:

@@ -131,7 +131,7 @@ def cumulation(name: str) -> Callable:
             return extremes_so_far(name, rows, skipna)
         if not any(map(lacks_kernels, rows._types())):
             made = rows._like(function(rows._frame))
-            made = checked_totals(made, rows) if name == "cumsum" else made
+            made = checked_totals(made, rows, name)
         elif rows.ndim == 1:
             made = accumulated(rows, name)
         else:

@@ -8,8 +8,6 @@
 #include "column/kernels/sort/row_key.h"
 #include "frame/ops/join/join.h"
 
-#define MERGE_KEYS_MAX ROW_KEY_MAX
-
 #define KEY_IS_LEVEL (-2) /* a key that is one of several levels of an index */
 
 struct merge_key {
@@ -34,7 +32,8 @@ struct merge {
     dk_frame sides[2];
     enum join_how how;
     struct arena arena;
-    struct merge_key keys[MERGE_KEYS_MAX];
+    struct merge_key *keys; /* in the arena */
+    int32_t keys_capacity;
     int32_t nkeys;
     const struct col *compared[2]; /* of each side: its key, or all of them as one text */
     const struct col *front[2][2]; /* of each side: the keys that the operator sees */

@@ -6,6 +6,7 @@
 #include "frame/expr/build.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/operate.h"
+#include "frame/expr/unset.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/join/merge.h"
 #include "column/logical/types.h"
@@ -92,17 +93,19 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
 /* A single key stays as it is. Missing parts of several meet one another, as in pandas. */
 dk_status merge_compare_keys(struct merge *merge, dk_error *err)
 {
-    const struct column_function *function = NULL;
-    const struct col *parts[MERGE_KEYS_MAX] = {NULL};
+    size_t count = (size_t)merge->nkeys;
+    dk_frame *parts = arena_alloc(&merge->arena, (count + 1) * sizeof(*parts));
+    if (!parts)
+        return error_nomem(err);
     DK_TRY(type_keys(merge, err));
-    DK_TRY(function_get("row_key_with_missing", &function, err));
-    for (int side = 0; side < 2; side++) {
-        for (int32_t i = 0; i < merge->nkeys; i++)
-            parts[i] = merge->keys[i].compared[side];
-        merge->compared[side] = parts[0];
-        if (merge->nkeys > 1)
-            DK_TRY(
-                column_call(merge->dk, function, parts, merge->nkeys, &merge->compared[side], err));
+    for (int side = 0; side < 2 && count; side++) {
+        for (size_t i = 0; i < count; i++) {
+            const struct col *part = merge->keys[i].compared[side];
+            parts[i] = frame_series(merge->dk, part->rows, merge->keys[i].name, part);
+        }
+        dk_frame key = count > 1 ? call_function("row_key_with_missing", parts, count) : parts[0];
+        DK_TRY(frame_check(key, err));
+        merge->compared[side] = key.expression->columns[0];
     }
     return DK_OK;
 }
@@ -165,8 +168,16 @@ dk_status merge_add_key(struct merge *merge, const char *left, const char *right
 {
     left = name_meant(merge->sides[0], left);
     right = name_meant(merge->sides[1], right);
-    if (merge->nkeys == MERGE_KEYS_MAX)
-        return error_set(err, DK_EINVAL, "merge: at most %d keys are supported", MERGE_KEYS_MAX);
+    if (merge->nkeys == merge->keys_capacity) {
+        merge->keys_capacity = 2 * merge->nkeys + 2;
+        struct merge_key *keys =
+            arena_calloc(&merge->arena, (size_t)merge->keys_capacity * sizeof(*keys));
+        if (!keys)
+            return error_nomem(err);
+        for (int32_t i = 0; i < merge->nkeys; i++)
+            keys[i] = merge->keys[i];
+        merge->keys = keys;
+    }
     struct merge_key *key = &merge->keys[merge->nkeys++];
     key->name = left ? left : right;
     key->is_on = left && right && strcmp(left, right) == 0;
