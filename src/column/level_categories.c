@@ -4,9 +4,10 @@
 
 #include "base/error.h"
 #include "column/dictionary.h"
+#include "column/types/categories.h"
 
-#define ORDERED   '<'
-#define UNORDERED '='
+/* Each batch of rows decodes the categories of a level, so many are kept only for their order. */
+#define SORTED_MAX 10000
 
 static bool categories_are_sorted(const struct view *categories)
 {
@@ -17,74 +18,20 @@ static bool categories_are_sorted(const struct view *categories)
     return true;
 }
 
-/* A NUL would end the name of the index. Integers have some in their bytes, so it is escaped as row
- * keys do it: 0 and 1 are written as 1 1 and 1 2. */
-static void write_category(struct text *text, struct word category)
-{
-    text_printf(text, "%zu:", category.nbytes);
-    for (size_t i = 0; i < category.nbytes; i++) {
-        bool is_escaped = (unsigned char)category.bytes[i] <= 1;
-        if (is_escaped)
-            text_putc(text, 1);
-        text_putc(text, (char)(category.bytes[i] + is_escaped));
-    }
-}
-
 dk_status level_categories_encode(struct arena *arena, const struct column *dictionary,
-                                  const char **out)
+                                  bool keeps_unused, const char **out)
 {
     *out = NULL;
     if (!dictionary || !dictionary->view.nrows ||
-        (!dictionary->is_ordered && categories_are_sorted(&dictionary->view)))
+        ((!keeps_unused || dictionary->view.nrows > SORTED_MAX) && !dictionary->is_ordered &&
+         categories_are_sorted(&dictionary->view)))
         return DK_OK;
     struct text text;
     text_init(&text, arena->memory);
-    text_putc(&text, dictionary->is_ordered ? ORDERED : UNORDERED);
-    for (int64_t i = 0; i < dictionary->view.nrows; i++)
-        write_category(&text, word_at(&dictionary->view, i));
+    categories_encode(&text, dictionary, true);
     *out = text.failed ? NULL : arena_strdup(arena, text.data);
     text_deinit(&text);
     return *out ? DK_OK : DK_ENOMEM;
-}
-
-/* Appends the category that begins at `*at` to `out`, and moves `*at` past it. */
-static dk_status read_category(struct word encoded, size_t *at, struct vec *out)
-{
-    const char *bytes = encoded.bytes;
-    size_t nbytes = 0, end = encoded.nbytes;
-    for (; *at < end && bytes[*at] >= '0' && bytes[*at] <= '9' && nbytes <= end; ++*at)
-        nbytes = 10 * nbytes + (size_t)(bytes[*at] - '0');
-    if (*at == end || bytes[(*at)++] != ':' || nbytes > end - *at)
-        return DK_EPARSE;
-    DK_TRY(vec_reserve_text(out, nbytes));
-    for (size_t i = 0; i < nbytes; i++) {
-        bool is_escaped = *at < end && bytes[*at] == 1;
-        *at += is_escaped;
-        if (*at == end)
-            return DK_EPARSE;
-        ((char *)out->data)[out->pool_nbytes + i] = (char)(bytes[(*at)++] - is_escaped);
-    }
-    out->pool_nbytes += nbytes;
-    return vec_append_text(out, "", 0); /* ends the string whose bytes were just written */
-}
-
-static dk_status read_dictionary(struct memory *memory, struct word encoded, struct column **out)
-{
-    struct vec listed;
-    struct word_set distinct;
-    vec_init(&listed, memory, DK_TEXT);
-    word_set_init(&distinct, memory);
-    dk_status status = encoded.nbytes > 1 ? vec_reset(&listed, 0) : DK_EPARSE;
-    for (size_t at = 1; status == DK_OK && at < encoded.nbytes;)
-        status = read_category(encoded, &at, &listed);
-    struct view categories = vec_view(&listed);
-    if (status == DK_OK)
-        status = word_set_add(&distinct, &categories, NULL);
-    if (status == DK_OK)
-        status = vec_freeze(&distinct.words, out);
-    word_set_deinit(&distinct);
-    vec_deinit(&listed);
-    return status;
 }
 
 /* Adds the values to `*dictionary` as they first occur. Unlike the order of their own dictionary,
@@ -120,8 +67,11 @@ static dk_status add_in_row_order(struct memory *memory, const struct view *valu
 
 static dk_status recode(struct word encoded, const struct view *values, struct vec *codes)
 {
-    DK_TRY(read_dictionary(codes->memory, encoded, &codes->dictionary));
-    bool is_ordered = encoded.bytes[0] == ORDERED;
+    struct logical_type type = {.parameters = encoded};
+    DK_TRY(encoded.nbytes > 1 ? categories_decode(codes->memory, &type) : DK_EPARSE);
+    bool is_ordered = type.categories->is_ordered;
+    codes->dictionary = type.categories;
+    codes->dictionary->is_ordered = false; /* until it has all values */
     bool stays_sorted = !is_ordered && categories_are_sorted(&codes->dictionary->view);
     if (!stays_sorted)
         DK_TRY(add_in_row_order(codes->memory, values, &codes->dictionary));

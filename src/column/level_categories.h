@@ -1,8 +1,6 @@
-/* The categories of a level of an index (levels.h), encoded as a string.
- *
- * Row keys hold the values of a categorical level, but not the order of its categories. So the name
- * of the index holds them: '<' if they are ordered, else '=', then for each category its length, a
- * colon and its bytes. python/cdask/dataframe/_calls/_level_words.py has the same encoding. */
+/* The categories of a level of an index. Row keys hold the values of a categorical level, and its
+ * field has the categories. They are only declared (types/categories.h), since aligned or
+ * concatenated rows may have others. */
 #ifndef COLUMN_LEVEL_CATEGORIES_H
 #define COLUMN_LEVEL_CATEGORIES_H
 
@@ -11,9 +9,9 @@
 #include "column/kernels/strings/words.h"
 
 /* The encoding of `dictionary`, which may be NULL. It is NULL for unordered categories
- * that are sorted, as the values of the rows give the same order. */
+ * that are sorted, as the values of the rows give the same order, unless `keeps_unused`. */
 dk_status level_categories_encode(struct arena *arena, const struct column *dictionary,
-                                  const char **out) DK_NODISCARD;
+                                  bool keeps_unused, const char **out) DK_NODISCARD;
 
 /* Replaces `*column`, a category, by one with the `encoded` categories. Values that are not among
  * them are added. Errors: DK_ENOMEM, DK_EPARSE (malformed encoding); `*column` is unchanged. */

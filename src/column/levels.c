@@ -24,8 +24,8 @@ static dk_status unpack_levels(struct arena *arena, const dk_table *table, struc
         return error_set(err, DK_EPARSE, "the index has no levels");
     DK_TRY(row_key_unpack(table->memory, &table->index->view, types, nlevels, out, err));
     for (int32_t i = 0; i < nlevels; i++) {
-        const char *categories = levels[i].categories;
-        if (categories)
+        const char *categories = levels[i].parameters;
+        if (categories && types[i] == DK_CATEGORY)
             DK_TRY(level_categories_apply(
                 table->memory, (struct word){categories, strlen(categories)}, &out[i], err));
         else if (column_annotate(&out[i], levels[i].type) != DK_OK)
@@ -97,7 +97,7 @@ static dk_status gather(struct arena *arena, const dk_table *table, int32_t nlev
         views[i] = &column->view;
         levels[i] =
             (struct level){.name = table->names[n + i], .type = column_logical_type(column)};
-        DK_TRY(level_categories_encode(arena, column->dictionary, &levels[i].categories));
+        DK_TRY(level_categories_encode(arena, column->dictionary, false, &levels[i].parameters));
     }
     DK_TRY(row_key_pack(views, nlevels, true, keys, NULL));
     DK_TRY(vec_freeze(keys, &index));

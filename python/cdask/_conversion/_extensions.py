@@ -1,6 +1,7 @@
 """Other libraries' extension arrays. Their values are stored as Python objects (_objects.py)."""
 from __future__ import annotations
 
+import base64
 import contextlib
 import dataclasses
 import functools
@@ -14,18 +15,22 @@ from .._serializing import _pickling
 
 OF_PANDAS = (pd.CategoricalDtype, pd.DatetimeTZDtype, pd.PeriodDtype, pd.IntervalDtype, pd.SparseDtype, pd.StringDtype,
              pd.ArrowDtype, BaseMaskedDtype, NumpyEADtype)
-unpickled = functools.cache(_pickling.unpickled)
+
+
+@functools.cache
+def unpickled(string: bytes) -> Any:
+    return _pickling.unpickled(base64.b64decode(string))
 
 
 @dataclasses.dataclass(frozen=True)
 class Extension:
     """Such a type: the pickle of an array without values. It may have more than the dtype, as GeoPandas' has the CRS."""
 
-    pickled: bytes
+    pickled: bytes  # in Base64, since the type of an index level has no zero bytes
 
     @classmethod
     def of_array(cls, array: Any) -> Extension:
-        return cls(_pickling.pickled(array.take(np.empty(0, np.intp))))
+        return cls(base64.b64encode(_pickling.pickled(array.take(np.empty(0, np.intp)))))
 
     @classmethod
     def of(cls, dtype: Any) -> Extension:

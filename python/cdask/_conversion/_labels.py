@@ -177,12 +177,6 @@ def text_of(label: Any) -> str:
     return registered(label)
 
 
-def levels_text(levels: Iterable[tuple[int, str | None]]) -> str:
-    """The name of an index that has these levels: the number of the type of each, and what it is called."""
-    return TUPLE + "".join(f"{chr(ord('a') + (kind & 0xff))}{f'+{kind >> 8}+' if kind >> 8 else ''}"
-                           f"{'' if name is None else len(name.encode())}:{name or ''}" for kind, name in levels)
-
-
 def encoded(label: Any) -> bytes | None:
     """A label as the library takes it. None: there is none."""
     if type(label) is str and label.isprintable():

@@ -1,6 +1,6 @@
-/* Categories as the parameters of a type: a byte of flags, then for each category its length in
- * four bytes, the lowest first, and its string (kernels/cast/category.h). Pickles have these bytes.
- */
+/* Categories as the parameters of a type: a byte that says whether they are ordered and whether
+ * they are only declared, then for each one its length, a colon and its string
+ * (kernels/cast/category.h). Pickles have these bytes. */
 #ifndef COLUMN_TYPES_CATEGORIES_H
 #define COLUMN_TYPES_CATEGORIES_H
 

@@ -12,8 +12,8 @@ static void encode_level(const struct level *level, struct text *text)
     text_putc(text, (char)('a' + type_base(level->type)));
     if (type_base(level->type) != level->type)
         text_printf(text, "+%u+", (unsigned)level->type >> 8);
-    if (level->categories)
-        text_printf(text, "[%zu]%s", strlen(level->categories), level->categories);
+    if (level->parameters)
+        text_printf(text, "[%zu]%s", strlen(level->parameters), level->parameters);
     if (level->name)
         text_printf(text, "%zu:%s", strlen(level->name), level->name);
     else
@@ -67,7 +67,7 @@ static bool take_byte(const char **at, char wanted)
 
 struct encoded_level {
     dk_type type;
-    struct word name, categories;
+    struct word name, parameters;
 };
 
 static bool read_level(const char **at, struct encoded_level *out)
@@ -80,7 +80,7 @@ static bool read_level(const char **at, struct encoded_level *out)
     dk_type storage = type_plain(out->type);
     if (!type_is_valid(storage) && !type_is_fixed16(storage))
         return false;
-    if (storage == DK_CATEGORY && take_byte(at, '[') && !read_string(at, ']', &out->categories))
+    if (take_byte(at, '[') && !read_string(at, ']', &out->parameters))
         return false;
     return read_string(at, ':', &out->name);
 }
@@ -109,7 +109,7 @@ dk_status index_fields_decode(struct arena *arena, const char *encoded, struct i
     for (int32_t i = 0; i < count && read_level(&at, &level); i++) {
         levels[i].type = level.type;
         DK_TRY(copy_string(arena, level.name, &levels[i].name));
-        DK_TRY(copy_string(arena, level.categories, &levels[i].categories));
+        DK_TRY(copy_string(arena, level.parameters, &levels[i].parameters));
     }
     *out = (struct index_fields){.nlevels = count, .levels = levels};
     return DK_OK;

@@ -2,7 +2,7 @@
  *
  * A name stands for itself, but a first byte 1 is doubled. Levels are byte 1, then for each one:
  * the letter 'a' + the lowest byte of its type; the other bits, if any, as a number between plus
- * signs; its categories, if any, after their length in square brackets; the length of its name, if
+ * signs; its parameters, if any, after their length in square brackets; the length of its name, if
  * it has one; a colon; and the name. */
 #ifndef COLUMN_TYPES_INDEX_CODEC_H
 #define COLUMN_TYPES_INDEX_CODEC_H

@@ -25,7 +25,7 @@ size_t index_fields_nbytes(struct index_fields fields)
     size_t nbytes = string_nbytes(fields.name);
     for (int32_t i = 0; i < fields.nlevels; i++)
         nbytes += sizeof(struct level) + string_nbytes(fields.levels[i].name) +
-                  string_nbytes(fields.levels[i].categories);
+                  string_nbytes(fields.levels[i].parameters);
     return (nbytes + sizeof(void *) - 1) / sizeof(void *) * sizeof(void *);
 }
 
@@ -40,7 +40,7 @@ struct index_fields index_fields_put(char **at, struct index_fields fields)
     for (int32_t i = 0; i < fields.nlevels; i++) {
         levels[i] = fields.levels[i];
         levels[i].name = put_string(&next, levels[i].name);
-        levels[i].categories = put_string(&next, levels[i].categories);
+        levels[i].parameters = put_string(&next, levels[i].parameters);
     }
     return (struct index_fields){.nlevels = fields.nlevels, .levels = levels};
 }

@@ -5,9 +5,9 @@
 #include <cdask/table.h>
 
 struct level {
-    const char *name; /* NULL: none */
-    dk_type type;
-    const char *categories; /* level_categories.h; NULL: the sorted values of the rows */
+    const char *name;       /* NULL: none */
+    dk_type type;           /* without a number of the context */
+    const char *parameters; /* of that type (type.h); NULL: none */
 };
 
 /* An index has a name, or levels, or neither. With levels its values are row keys (levels.h).

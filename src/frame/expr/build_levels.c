@@ -1,27 +1,48 @@
 /* Several keys as one, and what was made of them: the levels of an index. (column/levels.h) */
-
 #include <string.h>
 
+#include "column/level_categories.h"
 #include "column/logical/types.h"
 #include "frame/expr/build.h"
 #include "column/nullable.h"
+#include "frame/expr/types.h"
 #include "frame/expr/unset.h"
 
 /* ---- keys ---- */
 
-/* `key`, which has row keys, with the names and types of `series` as its levels. */
-static dk_frame with_levels(dk_frame key, const dk_frame *series, size_t count)
+static dk_status describe_level(struct arena *arena, dk_frame series, bool has_categories,
+                                struct level *out, dk_error *err)
 {
-    struct level *levels = memory_calloc(key.dk->memory, count * sizeof(*levels));
-    if (!levels)
-        return frame_nomem(key.dk);
-    for (size_t i = 0; i < count; i++) {
-        levels[i].name = series[i].expression->names[0];
-        levels[i].type = series[i].expression->columns[0]->type;
+    struct logical_type type = type_lookup(series.dk, series.expression->columns[0]->type);
+    *out = (struct level){.name = series.expression->names[0], .type = type_family(type.handle)};
+    if (type.id == DK_ID_CATEGORY) {
+        const struct column *categories = has_categories ? type.categories : NULL;
+        return level_categories_encode(arena, categories, true, &out->parameters) == DK_OK
+                   ? DK_OK
+                   : error_nomem(err);
     }
+    out->parameters = type_number(type.handle) ? type.parameters.bytes : NULL;
+    if (out->parameters && strlen(out->parameters) != type.parameters.nbytes)
+        return error_set(err, DK_ENOTSUP, "the parameters of a level's type have a zero byte");
+    return DK_OK;
+}
+
+/* `key`, which has row keys, with the names and types of `series` as its levels. Groups are sorted
+ * by the values of their keys, so their levels do not get the order of categories. */
+static dk_frame with_levels(dk_frame key, const dk_frame *series, size_t count, bool has_categories)
+{
+    dk_error err = {0};
+    struct arena arena;
+    arena_init(&arena, key.dk->memory);
+    struct level *levels = arena_alloc(&arena, count * sizeof(*levels));
+    dk_status status = levels ? DK_OK : error_nomem(&err);
+    for (size_t i = 0; levels && i < count && status == DK_OK; i++)
+        status = describe_level(&arena, series[i], has_categories, &levels[i], &err);
     struct index_fields fields = {.nlevels = (int32_t)count, .levels = levels};
-    key = frame_of_key(key.dk, key.expression->rows, fields, key.expression->columns[0]);
-    memory_free(key.dk->memory, levels, count * sizeof(*levels));
+    key = status == DK_OK
+              ? frame_of_key(key.dk, key.expression->rows, fields, key.expression->columns[0])
+              : frame_error(key.dk, &err);
+    arena_deinit(&arena);
     return key;
 }
 
@@ -40,7 +61,7 @@ dk_frame group_by_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool 
     if (nkeys == 1 && !keep_missing)
         return group_rows_by(frame, keys[0]);
     dk_frame key = call_function(keep_missing ? "row_key_with_missing" : "row_key", keys, nkeys);
-    return key.expression->error ? key : group_rows_by(frame, with_levels(key, keys, nkeys));
+    return key.expression->error ? key : group_rows_by(frame, with_levels(key, keys, nkeys, false));
 }
 
 dk_frame dk_groupby_keys(dk_frame frame, const dk_frame *keys, size_t nkeys, bool keep_missing)
@@ -62,7 +83,7 @@ static dk_frame multi_index(dk_frame keys, const dk_frame *levels, size_t nlevel
     }
     if (!nlevels || keys.expression->columns[0]->type != DK_TEXT)
         return frame_fail(keys.dk, DK_EINVAL, "multi_index: needs row keys and their levels");
-    return with_levels(keys, levels, nlevels);
+    return with_levels(keys, levels, nlevels, true);
 }
 
 dk_frame dk_multi_index(dk_frame keys, const dk_frame *levels, size_t nlevels)
@@ -88,6 +109,12 @@ static struct type_name part_type_name(dk_type type)
 static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_t nlevels,
                              int32_t i)
 {
+    const char *parameters = levels[i].parameters;
+    dk_type type = levels[i].type;
+    dk_error err = {0};
+    if (parameters && type_intern(labels.dk, type, (struct word){parameters, strlen(parameters)},
+                                  &type, &err) != DK_OK)
+        return frame_error(labels.dk, &err);
     struct text types;
     text_init(&types, labels.dk->memory);
     for (int32_t k = 0; k < nlevels; k++)
@@ -97,12 +124,12 @@ static dk_frame unpack_level(dk_frame labels, const struct level *levels, int32_
         dk_frame inputs[4] = {labels, int_literal(labels.dk, i),
                               text_literal(labels.dk, types.data)};
         size_t ninputs = 3;
-        if (levels[i].categories)
-            inputs[ninputs++] = text_literal(labels.dk, levels[i].categories);
+        if (parameters && type_base(type) == DK_CATEGORY)
+            inputs[ninputs++] = text_literal(labels.dk, parameters);
         series = call_function("row_key_part", inputs, ninputs);
     }
-    if (type_plain(levels[i].type) != levels[i].type && !series.expression->error)
-        series = stored_as(series, levels[i].type);
+    if (type_plain(type) != type && !series.expression->error)
+        series = stored_as(series, type);
     text_deinit(&types);
     return series.expression->error ? series
                                     : frame_series(series.dk, series.expression->rows,

@@ -82,9 +82,9 @@ dk_status categories_restore(dk_context *dk, dk_type type, int32_t column, dk_ta
         return DK_OK;
     dk_table *copy = NULL;
     DK_TRY(recoded_column(categories, &old->view, &recoded));
-    if (table_new(given->memory, given->nrows, given->ncolumns, (const char *const *)given->names,
-                  given->columns, given->index_name, given->index, given->is_series,
-                  &copy) != DK_OK) {
+    if (table_new_indexed(given->memory, given->nrows, given->ncolumns,
+                          (const char *const *)given->names, given->columns, given->index_fields,
+                          given->index, given->is_series, &copy) != DK_OK) {
         column_unref(recoded);
         return DK_ENOMEM;
     }

@@ -41,7 +41,7 @@ struct token index_fields_token(struct index_fields fields)
     for (int32_t i = 0; i < fields.nlevels; i++) {
         const struct level *level = &fields.levels[i];
         token = token_mix(token, token_of_text(level->name));
-        token = token_mix(token, token_of_text(level->categories));
+        token = token_mix(token, token_of_text(level->parameters));
         token = token_mix(token, token_of(&level->type, sizeof(level->type)));
     }
     return token;

@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "column/kernels/sort/ordering.h"
 #include "column/table.h"
+#include "column/types/label.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"
@@ -307,7 +308,9 @@ static struct index_fields common_index_fields(const struct concat *concat)
         if (!index_fields_match(fields, other))
             return INDEX_UNNAMED;
         for (int32_t k = 0; k < fields.nlevels; k++)
-            if (fields.levels[k].type != other.levels[k].type)
+            if (fields.levels[k].type != other.levels[k].type ||
+                (type_base(other.levels[k].type) != DK_CATEGORY &&
+                 !label_equal(fields.levels[k].parameters, other.levels[k].parameters)))
                 return INDEX_UNNAMED;
     }
     return concat->options->ignore_index ? INDEX_UNNAMED : fields;

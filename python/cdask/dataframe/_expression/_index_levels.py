@@ -1,21 +1,16 @@
-"""The levels of the index as lazy columns, and the name of a MultiIndex, which describes them."""
+"""The levels of the index as lazy columns, and indexes that are made of columns."""
 from __future__ import annotations
 
 import ctypes
-import re
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from ... import _abi
 from ..._binding._lifetime import Lazy
-from ..._conversion import _labels
 from ._kinds import new_series
 
 if TYPE_CHECKING:
     from .._frames import Series
-
-LEVEL_TYPE = re.compile(rb"(?s)(.(?:\+\d+\+)?)(?:\[(\d+)\])?")  # and the length of its categories
-LENGTH = re.compile(rb"(\d*):")
 
 
 def levels_of(rows: Any) -> list[Series]:
@@ -65,24 +60,25 @@ def with_labels(rows: Any, make: Callable[[Any], Any]) -> Any:
     return rows.set_index(make(labels).rename(rows.index.name), sort=False)
 
 
-def split_levels(frame: Any) -> list[list[bytes]]:
-    """The type, the categories and the name of each level, as they are encoded; none for an index of one level."""
-    if _abi.dk_frame_index_nlevels(frame) == 1:
-        return []
-    index = Lazy(_abi.dk_index(frame))
-    name, at, levels = _abi.dk_frame_column_name(index._frame, 0), 1, []
-    while (kind := LEVEL_TYPE.match(name, at)) and (length := LENGTH.match(name, kind.end() + int(kind[2] or 0))):
-        at = length.end() + int(length[1] or 0)
-        levels.append([kind[1], name[kind.end():length.start()], name[length.start():at]])
-    return levels
+def multi_index(keys: Any, levels: list[Any]) -> Lazy:
+    """Lazy row keys as an index with the names and types of the lazy columns `levels`."""
+    frames = (_abi.dk_frame * len(levels))(*(level._frame for level in levels))
+    return Lazy(_abi.dk_multi_index(keys._frame, frames, len(levels)))
 
 
-def with_levels_described(rows: Any, levels: list[list[bytes]]) -> Any:
-    """The same row keys under another description of their levels: the opposite of split_levels()."""
-    if not hasattr(rows, "columns"):
-        return with_levels_described(rows.to_frame("0"), levels)["0"].rename(rows.name)
-    name = _labels.PARTS.encode() + b"".join(kind + (b"[%d]" % len(categories) if categories else b"") + categories + called
-                                             for kind, categories, called in levels)
-    index = Lazy(_abi.dk_index(rows._frame))
-    renamed = Lazy(_abi.dk_rename(index._frame, name))
-    return rows._like(_abi.dk_set_index(rows._frame, renamed._frame, ctypes.byref(_abi.dk_set_index_options(no_sort=True))))
+def with_index(rows: Any, index: Any) -> Any:
+    """The rows in their order, with a lazy column as their index."""
+    if rows.ndim == 1:
+        return with_index(rows.to_frame("0"), index)["0"].rename(rows.name)
+    return rows._like(_abi.dk_set_index(rows._frame, index._frame, ctypes.byref(_abi.dk_set_index_options(no_sort=True))))
+
+
+def with_levels_like(rows: Any, levels: list[Any]) -> Any:
+    """Rows with a MultiIndex, whose levels get the names and types of `levels`. The stored values stay."""
+    return with_index(rows, multi_index(Lazy(_abi.dk_index(rows._frame)), levels))
+
+
+def indexed_by(rows: Any, levels: list[Any]) -> Any:
+    """The rows in their order, with several lazy columns as their index."""
+    frames = (_abi.dk_frame * len(levels))(*(level._frame for level in levels))
+    return with_index(rows, multi_index(Lazy(_abi.dk_call(b"row_key_with_missing", frames, len(levels))), levels))

@@ -8,7 +8,6 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion._dtypes import knows_categories
-from .._calls._level_words import categories_of_levels, with_known_categories
 from .._calls._same_rows import (
     columns_of,
     have_other_rows,
@@ -23,6 +22,7 @@ from .._expression._index_levels import level_called, levels_of, with_labels
 from .._expression._kinds import RowsBase, new_series
 from .._support._typed import type_with_na
 from .._types._categories import dtype_of
+from .._types._level_categories import categories_of_levels
 from ._gather import gathered
 from ._lookups import shared_level
 from ._rowwise import by_position
@@ -43,7 +43,7 @@ def needs_pandas(left: Any, right: Any) -> bool:
     ours, theirs = levels_of(left), levels_of(right)
     if len(ours) == len(theirs) == 1:
         return has_categorical_index(left) and has_categorical_index(right)
-    if len(ours) != len(theirs) or categories_of_levels(left._frame) or categories_of_levels(right._frame):
+    if len(ours) != len(theirs) or categories_of_levels(left) or categories_of_levels(right):
         return True
     return any(one.name != other.name or one.dtype.kind != other.dtype.kind for one, other in zip(ours, theirs, strict=True))
 
@@ -138,8 +138,6 @@ def outer_join(left: pd.DataFrame, right: pd.DataFrame, types: dict[Any, Any] | 
 def joined_by_pandas(left: Any, right: Any, by_partition: bool = False) -> Any:
     """As the library's alignment, this has all rows in one partition, unless `by_partition`."""
     examples = [side._example().iloc[:1] for side in (left, right)]
-    examples = [one.set_axis(with_known_categories(one.index, side._frame))
-                for one, side in zip(examples, (left, right), strict=True)]
     meta = pd.concat([one.reset_index(drop=True) for one in examples], axis=1).set_axis(outer_join(*examples).index[:1])
     if not by_partition:
         left, right = gathered("align", left), gathered("align", right)
@@ -150,7 +148,7 @@ def joined_by_pandas(left: Any, right: Any, by_partition: bool = False) -> Any:
 def with_categories_of(joined: Any, sides: list[Any]) -> Any:
     """An outer join of indexes, which the library sorts by their strings, with the order of the categories that the `sides`
     have."""
-    if any(dtype.ordered for dtype in categories_of_levels(joined._frame).values()):
+    if any(dtype.ordered for dtype in categories_of_levels(joined).values()):
         return joined if is_beside(levels_of(joined)[0], levels_of(sides[0])[0]) else joined.sort_index()
     if has_categorical_index(joined) or not all(map(has_categorical_index, sides)):
         return joined

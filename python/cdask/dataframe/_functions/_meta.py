@@ -16,7 +16,6 @@ from ..._conversion._extensions import Extension, is_extension
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._support._pandas_versions import is_str
 from ..._binding._warnings import advise
-from .._calls._level_words import with_known_categories
 from .._types._nullable import as_for_user, types_of
 
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
@@ -68,7 +67,7 @@ def example_index(frame):
     nlevels = _abi.dk_frame_index_nlevels(frame)
     if nlevels > 1:
         levels = [_lifetime.Lazy(_abi.dk_index_level(frame, i)) for i in range(nlevels)]
-        return with_known_categories(pd.MultiIndex.from_arrays([example_level(level._frame) for level in levels]), frame)
+        return pd.MultiIndex.from_arrays([example_level(level._frame) for level in levels])
     dtype = whole_type(_abi.dk_frame_index_dtype(frame))
     labels = pd.Series(["a", "b"], dtype=dtype) if is_str(dtype) else example(dtype)
     name = _abi.dk_frame_index_name(frame)

@@ -7,12 +7,12 @@ from typing import Any
 import pandas as pd
 
 from ..._conversion import _carried, _labels
-from .._calls._level_words import remember
 from .._calls._same_rows import columns_of, side_by_side
-from .._expression._index_levels import levels_of
+from .._expression._index_levels import indexed_by, levels_of
 from .._functions._rowwise import rowwise
 from .._functions._whole_groups import Bound
 from .._operations._group_keys import grouped, is_column
+from .._types._level_categories import remember
 from ._group_columns import aggregated_by_pandas
 from ._group_labels import (
     Grid,
@@ -25,7 +25,6 @@ from ._group_labels import (
     strings_of,
     with_keys_as_columns,
 )
-from ._group_runs import indexed_by
 
 
 def value_counts(groups: Any, *args: Any, **options: Any) -> Any:

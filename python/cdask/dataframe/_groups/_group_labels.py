@@ -12,14 +12,15 @@ from ..._binding._lifetime import Lazy
 from ..._conversion import _axes, _labels
 from ..._support._pandas_versions import IS_PANDAS_2, is_str
 from .._calls._gaps import with_new_gaps
-from .._calls._level_words import in_order_like, remember
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
-from .._expression._index_levels import levels_of
+from .._expression._index_levels import levels_of, multi_index
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._functions._rowwise import rowwise
 from .._operations._group_keys import grouped
 from .._support._typed import type_with_na
+from .._types._categories import in_order_like
+from .._types._level_categories import remember
 
 # What an aggregate is of a category without rows; others are missing.
 OF_NOTHING = {"sum": 0, "count": 0, "size": 0, "nunique": 0, "prod": 1}
@@ -314,7 +315,7 @@ class Grid:
         frames = (_abi.dk_frame * 2)(*(part._frame for part in parts))
         rows = new_frame(_abi.dk_concat(frames, 2, ctypes.byref(_abi.dk_concat_options(ignore_index=True))))
         keys, values = rows["key"], rows[["has rows", *names, *added]]
-        key = Lazy(_abi.dk_rename(keys._frame, _abi.dk_frame_column_name(index._frame, 0)))
+        key = multi_index(keys, levels_of(made))
         grouped = Lazy(_abi.dk_groupby(values._frame, key._frame))
         found = new_frame(_abi.dk_first(grouped._frame))
 

@@ -3,16 +3,13 @@ functions of whole columns tell where each run begins and ends."""
 from __future__ import annotations
 
 import copy
-import ctypes
 from collections.abc import Sequence
 from typing import Any
 
 import pandas as pd
 
 from ... import _abi
-from ..._binding._lifetime import Lazy
 from ..._support._pandas_versions import holds_strings
-from .._calls._level_words import remember
 from .._calls._same_rows import side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame, new_series
@@ -21,6 +18,7 @@ from .._operations._object_keys import has_objects, sort_key
 from .._operations._ordered import as_ranks
 from .._operations._reductions import where
 from .._types._categories import is_ordered
+from .._types._level_categories import remember
 from ._group_labels import are_plain, positions_of, row_key_of
 from ._group_order import with_sort_keys
 
@@ -122,15 +120,3 @@ class SortedGroups:
         """A result whose index begins with the keys, as the user wants it. Unless the groups are plain it has one partition."""
         made = made if are_plain(self.groups) else made._like(_abi.dk_coalesce(made._frame))
         return remember(self.groups._of_functions(made, None), self.groups._keys)
-
-
-def indexed_by(rows: Any, levels: list[Any]) -> Any:
-    """set_index() of several columns without pandas. The index is a row key, which is described as that of groups."""
-    frames = (_abi.dk_frame * len(levels))(*(level._frame for level in levels))
-    groups = Lazy(_abi.dk_groupby_keys(rows._frame, frames, len(levels), True))
-    sizes = Lazy(_abi.dk_size(groups._frame))
-    like, key = Lazy(_abi.dk_index(sizes._frame)), row_key_of(levels)
-    index = Lazy(_abi.dk_rename(key._frame, _abi.dk_frame_column_name(like._frame, 0)))
-    frame = rows if rows.ndim == 2 else rows.to_frame("0")
-    made = new_frame(_abi.dk_set_index(frame._frame, index._frame, ctypes.byref(_abi.dk_set_index_options(no_sort=True))))
-    return made if rows.ndim == 2 else made["0"].rename(rows.name)

@@ -6,9 +6,10 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
+from .._expression._index_levels import indexed_by
 from .._expression._kinds import new_series
 from ._group_labels import are_sorted, positions_of
-from ._group_runs import Runs, SortedGroups, comparable, indexed_by
+from ._group_runs import Runs, SortedGroups, comparable
 
 TOPS_MAX = 64
 

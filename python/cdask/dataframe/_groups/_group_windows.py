@@ -12,7 +12,7 @@ from pandas.tseries import offsets
 from ... import _abi
 from ..._conversion import _labels
 from .._calls._same_rows import columns_of, side_by_side
-from .._expression._index_levels import levels_of
+from .._expression._index_levels import indexed_by, levels_of
 from .._expression._kinds import new_series
 from .._functions._mapped import Overlapped, with_neighbours
 from .._functions._rowwise import rowwise
@@ -22,7 +22,7 @@ from ._group_aggregates import parts_of, plain
 from ._group_labels import named_like
 from ._group_matrices import Stacked
 from ._group_recipes import by_name, is_number
-from ._group_runs import Runs, SortedGroups, indexed_by, numbered
+from ._group_runs import Runs, SortedGroups, numbered
 from ._grouped_rows import ByGroup, Called, example_of, together
 
 NATIVE = ("sum", "mean", "min", "max", "count", "std", "var")

@@ -13,7 +13,7 @@ from ..._conversion import _labels
 from ..._support import _absent
 from .._aggregation import known
 from .._calls._arguments import label_list
-from .._calls._level_words import in_order_like
+from .._types._categories import in_order_like
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase, constructs, new_frame, new_series

@@ -13,7 +13,6 @@ from ... import _abi
 from ..._binding._ignored import TUNING
 from ..._conversion import _labels
 from ..._support._pandas_versions import IS_PANDAS_2
-from .._calls._level_words import remember
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of as levels
 from .._expression._kinds import new_frame, new_series
@@ -24,6 +23,7 @@ from .._functions._user_meta import like_meta, mapped, mapping_of, placeholders
 from .._operations._logical_methods import with_any_precision
 from .._support._typed import nullable, typed, types_of, with_columns
 from .._types._categories import with_real_categories
+from .._types._level_categories import remember
 from .._types._nullable import as_for_user, wide_types_of
 from ._group_builtins import applied_by_builtin
 from ._group_counts import value_counts

@@ -14,11 +14,11 @@ from ..._conversion import _arrow, _axes, _carried, _labels
 from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from .._calls._arguments import label_list, name_list, operand
 from .._calls._from_memory import from_pandas
-from .._calls._level_words import categories_of_levels
 from .._calls._same_rows import side_by_side
 from .._expression._collections import Collection
 from .._expression._index_levels import level_position, levels_of
 from .._functions._rowwise import rowwise
+from .._types._level_categories import categories_of_levels
 from ._group_keys import key_of
 from ._logical_methods import lacks_kernels
 from ._pivot_any import pivoted
@@ -90,7 +90,7 @@ def unstack(series: Any, level: Any = -1, fill_value: Any = None, sort: bool = T
         raise NotImplementedError("unstack(sort=False) is not supported: the columns are always sorted")
     at = level_position(series, level)
     chosen = levels[at]
-    known = categories_of_levels(series._frame)
+    known = categories_of_levels(series)
     values, dtype = keys_of_columns(chosen, only_used=at in known)  # categories without rows get no column
     made = spread(series, [one for i, one in enumerate(levels) if i != at], chosen, values, fill_value, is_sorted)
     return _axes.with_property(made, _axes.DTYPE, dtype) if at in known else made  # type: ignore[no-any-return]

@@ -11,12 +11,11 @@ from ... import _abi
 from ..._conversion import _axes
 from .._calls._native import size_of
 from .._expression._collections import Collection
-from .._expression._index_levels import levels_of
+from .._expression._index_levels import levels_of, with_levels_like
 from .._expression._kinds import new_collection, new_scalar
 from .._functions._dispatch import on_partitions
 from .._support._in_place import in_place
 from ._arrow_stream import pandas_batches
-from ._sorting import with_index_of
 
 NOT_GIVEN: Any = pd.api.extensions.no_default
 
@@ -92,8 +91,7 @@ class Properties(Collection):
             return made.set_index(made.index.to_series().rename(index), sort=False)
         if not isinstance(index, (list, tuple)) or len(index) != len(levels):
             raise ValueError(f"Length of new names must be {len(levels)}, as many as the index has levels")
-        columns = {f"level {i} of the index": level for i, level in enumerate(levels)}
-        return with_index_of(made._assigned(columns), dict(zip(columns, index)))
+        return with_levels_like(made, [level.rename(name) for level, name in zip(levels, index)])
 
     def nunique_approx(self, split_every: Any = None) -> Any:
         """Counts the distinct rows. The count is exact.

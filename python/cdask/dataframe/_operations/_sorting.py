@@ -11,20 +11,17 @@ import pandas as pd
 
 from ... import _abi, _compute
 from ..._binding._ignored import warn_of_unused, without_ignored
-from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion import _arrow, _carried, _labels
 from ..._conversion._native_value import NativeValue
 from .._calls._arguments import label_list, refuse
-from .._calls._level_words import categories_of_levels, remember
-from .._calls._native import made_of
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
-from .._expression._index_levels import level_called, level_position, levels_of
+from .._expression._index_levels import indexed_by, level_called, level_position, levels_of
 from .._expression._kinds import SeriesBase, new_frame
 from .._functions._numbered import placed, placed_like
-from .._functions._rowwise import rowwise
 from .._support._in_place import in_place
-from .._types._arrow_backed import with_marked_levels
 from .._types._carried_labels import plain_labels
+from .._types._level_categories import categories_of_levels, with_listed_categories
 from ._concat import concat
 from ._object_keys import has_objects, sort_key
 
@@ -44,15 +41,7 @@ def with_levels(rows: Any, others: list[Any], drop: bool, append: bool) -> Any:
     given = rows._assigned(keys)
     columns = [given[name].rename(label) for name, label in zip(names, called)]
     levels = [*(levels_of(rows) if append else []), *columns]
-    return remember(with_marked_levels(rowwise(levelled, given, names, called, drop, append), levels), levels)
-
-
-def levelled(part: pd.DataFrame, names: list[Any], called: list[Any], drop: bool, append: bool) -> pd.DataFrame:
-    made = part.set_index(names, drop=drop, append=append)
-    return made.rename_axis([*made.index.names[:-len(names)], *called])
-
-
-levelled.keeps_rows, levelled.takes_batches = False, True  # type: ignore[attr-defined]
+    return indexed_by(given.drop(columns=names if drop else list(keys)), list(map(with_listed_categories, levels)))
 
 
 def is_level(rows: Any, name: Any) -> bool:
@@ -181,7 +170,7 @@ class Sorting(Collection):
         return self._like(_abi.dk_sort_values(self._frame, label_list(names), options))
 
     def _sorted_by(self, by: Any) -> list[Any]:
-        names = [by] if isinstance(by, tuple) and by in self._names() else _labels.listed(by)
+        names = _labels.listed(by, self)
         if bool(names) != hasattr(type(self), "columns"):
             raise TypeError("sort_values() of a series takes no `by`" if names else "sort_values(): `by` names no column")
         return names
@@ -221,7 +210,7 @@ class Sorting(Collection):
         """
         refuse("sort_index", {"axis": axis, "inplace": inplace, "kind": kind, "key": key},
                axis=(0, "index"), inplace=(False,), kind=KINDS, key=(None,))
-        if level is not None or isinstance(ascending, Sequence) or categories_of_levels(self._frame) or any(
+        if level is not None or isinstance(ascending, Sequence) or categories_of_levels(self) or any(
                 map(has_objects, levels_of(self))):
             return sorted_by_levels(self, level, ascending, sort_remaining,
                                     {"na_position": na_position, "ignore_index": ignore_index})
@@ -354,7 +343,8 @@ class Labelling(Collection):
         """
         refuse("set_index", {"inplace": inplace, "shuffle_method": shuffle_method}, inplace=(False,), shuffle_method=SHUFFLES)
         options = without_ignored("set_index", options)
-        others = [with_rows_of(self, one) for one in (other if isinstance(other, (list, tuple)) else [other])]
+        given = _labels.listed(other, self) if isinstance(other, (list, tuple)) else [other]
+        others = [with_rows_of(self, one) for one in given]
         if append or len(others) > 1:
             refuse("set_index", {"verify_integrity": verify_integrity}, verify_integrity=(False,))
             warn_of_unused("set_index", {"divisions": divisions, **options}, "a MultiIndex is not sorted")
@@ -448,10 +438,4 @@ def with_index_of(rows: Any, levels: dict[str, str | None]) -> Any:
     others = rows[[name for name in rows.columns if name not in levels]]
     if len(keys) == 1:
         return others.set_index(keys[0], sort=False)
-    kinds = [_arrow.kind_of(key.dtype) for key in keys]
-    if any(kind == _abi.DK_CATEGORY or kind != _arrow.plain_kind_of(key.dtype) or _carried.is_carried(key.dtype) or
-           _arrow.is_dates(key.dtype) for kind, key in zip(kinds, keys) if not _logical.is_decimal(key.dtype)):
-        return with_levels(others, keys, drop=True, append=False)
-    labels = made_of("row_key_with_missing", keys[0], keys[1:])
-    name = _labels.levels_text(list(zip(kinds, levels.values())))
-    return with_marked_levels(others.set_index(labels._like(_abi.dk_rename(labels._frame, name.encode())), sort=False), keys)
+    return indexed_by(others, list(map(with_listed_categories, keys)))

@@ -14,10 +14,10 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi
-from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion import _arrow, _carried, _logical
 from ..._conversion._type_info import has_arrow_mark, info, is_masked, unmarked
 from ..._support._pandas_versions import is_str
-from .._expression._index_levels import split_levels, with_levels_described
+from .._expression._index_levels import levels_of, with_levels_like
 from .._support._typed import type_with_na
 
 
@@ -121,16 +121,8 @@ def with_marks_of(made: Any, source: Any, of_times: bool = True) -> Any:
 
 def with_level_kinds(rows: Any, kinds: dict[int, int]) -> Any:
     """The same rows, where the levels at these positions of the MultiIndex have other marks."""
-    levels = split_levels(rows._frame)
-    for i, kind in kinds.items():
-        levels[i][0] = _labels.levels_text([(kind, None)]).encode()[1:-1]  # without the mark and the name
-    return with_levels_described(rows, levels)
-
-
-def with_marked_levels(rows: Any, columns: list[Any]) -> Any:
-    """Rows whose MultiIndex has been made of `columns`, with the marks of those that are Arrow-backed."""
-    kinds = {i: kind for i, column in enumerate(columns) if has_arrow_mark(kind := kinds_of(column)[0])}
-    return with_level_kinds(rows, kinds) if kinds and len(columns) > 1 else rows
+    return with_levels_like(rows, [level._like(_abi.dk_astype(level._frame, kinds[i])) if i in kinds else level
+                                   for i, level in enumerate(levels_of(rows))])
 
 
 def arrow_times(rows: Any) -> list[int]:

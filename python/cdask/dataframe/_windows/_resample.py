@@ -12,14 +12,14 @@ from pandas.tseries import offsets
 from ... import _abi
 from ..._conversion import _axes, _logical
 from .._calls._same_rows import beside, columns_of, side_by_side
-from .._expression._index_levels import levels_of
+from .._expression._index_levels import indexed_by, levels_of
 from .._expression._kinds import SeriesBase
 from .._functions._dispatch import tell_of_gathering
 from .._functions._rowwise import rowwise
 from .._functions._whole_groups import returned
 from .._groups._group_aggregates import is_plain, plain
 from .._groups._group_labels import named_like
-from .._groups._group_runs import indexed_by, indexed_by_position
+from .._groups._group_runs import indexed_by_position
 from .._groups._groupby import GroupBy
 from .._groups._grouped_rows import Called
 from .._operations._bins import NATIVE, Bins, Constants, OfNoRows, bin_labels, offset_of, rule_of, with_all_bins
