@@ -17,11 +17,13 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from . import _abi
+from ._computing import _kept_results
 from ._serializing import _pickling
 from ._serializing._fixed_functions import remembered
 from ._serializing._stateless import is_stateless
 
 MARK = b"\0"  # begins a packed call, and no pickle
+PROGRAM = os.urandom(8)  # tells its objects from those of other clients, and of workers
 KEPT_MAX, KEPT_NBYTES_MAX = 256, 32 << 20  # of the functions that a thread keeps; the newest may be larger
 PLAIN = frozenset((int, float, str, bool, type(None)))  # their pickles have no buffers, and import nothing
 BY_NAME = (type, types.FunctionType, types.BuiltinFunctionType, types.ModuleType)
@@ -99,6 +101,24 @@ class Call:
 
     def __reduce__(self) -> Any:
         return type(self), (self.function, self.args, dict(self.kwargs), self.has_slots, self.received)
+
+
+class RecordedCall(Call):
+    """A delayed call that a replay may build again, with the same `site`."""
+
+    __slots__ = ("site",)
+
+
+def site_of(call: Any) -> Any:
+    return getattr(call, "site", None) or (PROGRAM, id(call))
+
+
+class Ticketed(NamedTuple):
+    """A call on a worker, whose computation keeps results for a restart."""
+
+    call: Call
+    ticket: _kept_results.Ticket
+    site: Any
 
 
 SEQUENCES = frozenset((list, tuple, set, frozenset))
@@ -235,10 +255,11 @@ def packed(call: Call, batch: Batch, is_whole: bool) -> tuple[bytes, list[memory
     else:
         name, function = None, ()
         rest = parts_of((call.function, args, dict(kwargs), call.has_slots, call.received)), None, None
+    kept = (ticket, site_of(call)) if (ticket := _kept_results.ticket.get()) else ()
     if is_whole:
-        return MARK + pickle.dumps((None, function, kind, rest), 5), buffers
+        return MARK + pickle.dumps((None, function, kind, rest, *kept), 5), buffers
     sent = function and (batch.sent.get(id(function)) or batch.shortened(function))
-    return MARK + pickle.dumps((name, sent, kind, rest), 5, buffer_callback=buffers.is_in_band), buffers
+    return MARK + pickle.dumps((name, sent, kind, rest, *kept), 5, buffer_callback=buffers.is_in_band), buffers
 
 
 def not_serializable(call: Call, problem: Exception) -> TypeError:
@@ -286,11 +307,12 @@ def forget_functions() -> None:
     _functions.pop(threading.get_ident(), None)
 
 
-def unpacked(data: bytes, buffers: Sequence[Any] = ()) -> Call:
+def unpacked(data: bytes, buffers: Sequence[Any] = ()) -> Call | Ticketed:
     """The call of what packed() has made."""
-    name, parts, kind, (own, keywords, plain) = _pickling.plain_unpickled(data[1:], buffers=buffers)
+    name, parts, kind, (own, keywords, plain), *kept = _pickling.plain_unpickled(data[1:], buffers=buffers)
     function, args, kwargs, has_slots, received = plain or loaded(own)
     if parts:
         function = loaded(decompressed(parts)) if name is None else kept_function(name, parts)
     make: type[Call] = class_of(kind) if kind else Call
-    return make(function, args, loaded(keywords) if keywords else kwargs, has_slots, received)
+    call = make(function, args, loaded(keywords) if keywords else kwargs, has_slots, received)
+    return Ticketed(call, *kept) if kept else call

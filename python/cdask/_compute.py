@@ -14,7 +14,7 @@ from typing import Any
 
 from . import _abi, _context, _tasks, config
 from ._binding import _exceptions, _signals
-from ._computing import _endings, _replay
+from ._computing import _commits, _endings, _kept_results, _replay
 from ._conversion import _values
 from ._serializing import _pickled_exceptions
 from ._support import _forked
@@ -117,6 +117,11 @@ class Options:
                     _busy.remove(one)
 
     @property
+    def cluster(self):
+        """The client of either package that computes, or None."""
+        return self.dask_client or self.client or (default_client() if (self.name or "distributed").lower() == "distributed" else None)
+
+    @property
     def is_processes(self):
         return (self.name or "").lower() in ("processes", "multiprocessing")
 
@@ -193,7 +198,7 @@ def scheduler_name(chosen):
     return name
 
 
-def joined(lazies, options):
+def joined(lazies):
     """The same results, where objects that are parts of one whole, such as the files of a write, have become that whole."""
     places = {}
     for i, lazy in enumerate(lazies):
@@ -201,7 +206,7 @@ def joined(lazies, options):
             places.setdefault(lazy._whole, []).append(i)
     lazies = list(lazies)
     for whole, some in places.items():
-        for i, lazy in zip(some, whole.join([lazies[i] for i in some], options, len(some) == len(lazies))):
+        for i, lazy in zip(some, whole.join([lazies[i] for i in some])):
             lazies[i] = lazy
     return lazies
 
@@ -213,7 +218,7 @@ def compute(lazies, **options):
         return _endings.computed(lazies, functools.partial(compute, **options))
     with Told():
         alone = getattr(_replay.handle_of(lazies[0]), "alone", None) if len(lazies) == 1 else None
-        lazies = [alone(lazies[0], options)] if alone else joined(lazies, options)
+        lazies = [alone(lazies[0])] if alone else joined(lazies)
         things = _values.taken(_results(lazies, options))
         return [lazy._finish(thing) for lazy, thing in zip(lazies, things)]
 
@@ -232,8 +237,10 @@ def persist(lazies, **options):
     """Computes lazy objects and returns a list of lazy objects that have the results. Work that they share is done
     once."""
     kept = (_abi.dk_frame * len(lazies))()
+    chosen = Options(**options)
+    _replay.prepare(settles=chosen.cluster is not None)
     with Told():
-        run_on(_abi.dk_persist, lazies, Options(**options), kept, discard=lambda: [*map(_abi.dk_forget, kept)])
+        run_on(_abi.dk_persist, lazies, chosen, kept, discard=lambda: [*map(_abi.dk_forget, kept)])
         return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
 
 
@@ -259,7 +266,30 @@ def frame_array(lazies):
 
 def run_on(function, lazies, options, *out, discard=None):
     """Makes a function of the library compute into `out`, which has a place for each lazy object."""
-    perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
+    if _replay.is_recording() and len(lazies) > 1 and any(map(_replay.commits, lazies)):
+        _replay.prepare(settles=True)
+    try:
+        perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
+    except _replay.Misfit as misfit:
+        refuse_second_commit(misfit, lazies, functools.partial(has_misfit, options))
+        raise
+
+
+def has_misfit(failed, lazies):
+    """Whether delayed calls without results raise one, on the scheduler of a computation that has `failed`."""
+    if not (_replay.is_recording() and _replay.journal().stop()):
+        return False
+    try:
+        _results(lazies, {"scheduler": failed.cluster or failed.name, **failed.submit.wished})
+    except _replay.Misfit:
+        return True
+    return False
+
+
+def refuse_second_commit(misfit, lazies, fails=lambda lazies: False):
+    """Rules out a restart if a write may have been committed."""
+    if (guess := _replay.guess_of(misfit)) and any(_abi.dk_frame_has_effects(one._frame) for one in lazies):
+        misfit.is_final |= not _commits.commits_wait_for(frame_array(lazies), guess.check, fails)
 
 
 def explained(frames, count, scheduler=None):
@@ -363,8 +393,14 @@ def perform(options, function, *arguments, discard=None):
     caller."""
     call = _LibraryCall(function, arguments)
     try:
-        _perform(options, call)
-    except BaseException:
+        _context.settle_memory()
+        _context.settle_optimizer()
+        only_plans = function is _abi.dk_explain_with or function is _abi.dk_frame_graph_with
+        with contextlib.nullcontext() if only_plans else journaled(options, (call.frames, arguments[:1]), function is _abi.dk_persist):
+            _perform(options, call)
+    except BaseException as problem:
+        if isinstance(problem, _replay.Misfit):
+            problem.is_final |= any(type(one) is _abi.dk_frame and _abi.dk_frame_has_effects(one) for one in arguments)
         options.caller.failures.close()
         if discard:
             call.abandon(discard)
@@ -373,11 +409,22 @@ def perform(options, function, *arguments, discard=None):
         options.caller.failures.close()
 
 
+def journaled(options, expressions, has_futures):
+    """A block whose tasks keep their results, if the running call may have to restart."""
+    if options.is_streamed or not _replay.is_recording():
+        return _kept_results.holding(None)
+    _replay.prepare()
+    journal = _replay.journal()
+    journal.expressions.append(expressions)
+    journal.is_reachable &= not options.foreign_get
+    return _kept_results.holding(journal.next_run(options.cluster, options.is_processes, has_futures))
+
+
 def _perform(options, call):
-    _context.settle_memory()
-    _context.settle_optimizer()
     if options.dask_client is not None or options.foreign_get:
         return _perform_on_dask(options, call)
+    if options.caller.variables is not None:
+        options.caller.variables.run(_kept_results.ticket.set, _kept_results.ticket.get())
     if options.is_processes:
         _exceptions.open_crossing()
 

@@ -22,10 +22,12 @@ from typing import NamedTuple
 
 from . import _abi, _context
 from ._binding import _exceptions
+from ._computing import _journal, _kept_results, _replay
 from ._conversion import _values
 from ._serializing import _pickling, _task_state
 from ._support import _forked, _upcalls
 from ._calls import Apply, Call, Slot, filled  # noqa: F401 - pickles of earlier releases name them here
+from ._calls import Ticketed, site_of
 from ._binding._errors import call as check_call
 
 # Running
@@ -66,10 +68,14 @@ def running():
                 os.fsdecode(_abi.dk_task_folder(task)), _abi.dk_task_scheduler(task).decode())
 
 
+def _dasks_worker():
+    state = getattr(sys.modules.get("distributed.utils"), "thread_state", None)
+    return getattr(state, "execution_state", {}).get("worker")
+
+
 def _dasks_host():
     """The same on a worker of Dask's, whose threads know it."""
-    state = getattr(sys.modules.get("distributed.utils"), "thread_state", None)
-    worker = getattr(state, "execution_state", {}).get("worker")
+    worker = _dasks_worker()
     return worker and Host(worker.address, str(worker.name), worker.state.nthreads, worker.local_directory,
                            worker.scheduler.address)
 
@@ -136,33 +142,58 @@ def _call_in(text):
     return _pickling.unpickled(binascii.a2b_base64(text))
 
 
+def _for_worker(ticket, task):
+    """The ticket with a limit that fits the memory of the task's worker."""
+    worker = _dasks_worker()
+    budget = worker.memory_manager.memory_limit if worker else _abi.dk_context_memory(_abi.dk_task_context(task)).budget
+    return ticket._replace(limit=_journal.limit_within(budget))
+
+
+def _run_once(call, site, arguments, is_on_worker):
+    """Runs a delayed call, unless a run before a restart has. Those that hand on their argument have nothing to keep."""
+    def run():
+        answer = call.run(arguments)
+        return _awaited(answer) if is_on_worker else answer
+
+    function = getattr(call, "function", None)
+    is_identity = type(function) is types.FunctionType and "is_identity" in vars(function)
+    return run() if is_identity else _kept_results.once(site, None, run, _values.sizeof)
+
+
 def _run_here(task, args, nargs, result, error, is_on_worker, is_watched=False):
     outer, _here.task = getattr(_here, "task", None), task
+    held = site = None
     try:
-        first = args[0]
-        if first.kind == _abi.DK_KIND_TABLE:  # the table is a partition
-            last = args[nargs - 1]
-            call = _call_in(_values.python_of(last)) if last.kind == _abi.DK_KIND_TEXT else _values.object_of(last)
-            if is_watched:
-                _task_state.watch(call)
+        is_partition = args[0].kind == _abi.DK_KIND_TABLE
+        value = args[nargs - 1 if is_partition else 0]
+        call = _call_in(_values.python_of(value)) if is_partition and value.kind == _abi.DK_KIND_TEXT else _values.object_of(value)
+        if type(call) is Ticketed:
+            call, site, held = call.call, call.site, _kept_results.ticket.set(_for_worker(call.ticket, task))
+        if is_watched:
+            _task_state.watch(call)
+        if is_partition:
             answer = call.run([_values.python_of(args[i]) for i in range(nargs - 1)])
             result[0] = _values.partition_value(answer)
         else:
-            call = _values.object_of(first)
-            if is_watched:
-                _task_state.watch(call)
             object_of, value_of = getattr(call, "conversions", _CONVERSIONS)
-            answer = call.run([object_of(one) for one in args[1:nargs]] if nargs > 1 else [])
+            if _kept_results.ticket.get() or _kept_results.offered:
+                answer = _run_once(call, site or site_of(call), [object_of(one) for one in args[1:nargs]], is_on_worker)
+            else:
+                answer = call.run([object_of(one) for one in args[1:nargs]] if nargs > 1 else [])
             result[0] = value_of(_awaited(answer) if is_on_worker else answer)
         return _abi.DK_OK
     except BaseException as problem:  # every exception has to reach the caller
         if isinstance(problem, Reschedule):
             _abi.dk_task_reschedule(task)
+        if isinstance(problem, _replay.Misfit):
+            _kept_results.finish_other_calls(problem)
         if is_on_worker:
             return _exceptions.send(task, problem, error)
         return _exceptions.put(problem, error, task, failures_of(task))
     finally:
         _here.task = outer
+        if held:
+            _kept_results.ticket.reset(held)
         if is_on_worker or _forked.is_forked():
             _forked.flush()
 

@@ -1,15 +1,23 @@
 """Provides the upcalls that `import cdask` must make available. Their modules are imported at the first call."""
 from __future__ import annotations
 
+import functools
 from typing import Any
 
 from . import _services
+from ._computing import _journal, _replay
 from ._support import _upcalls
 
 
+@functools.partial(_replay.recorded, has_outputs=False)
 def reduce_lazy(lazy: Any) -> Any:
     from .distributed import adopted
     return adopted.adopted, adopted.described(lazy)
+
+
+def run_on_worker(address: str, function: Any, *args: Any) -> Any:
+    from .distributed import get_client
+    return _journal.on_workers(get_client(), function, *args, workers=[address]).get(address)
 
 
 def narwhals_frame(dataframe: Any) -> Any:
@@ -25,5 +33,6 @@ def narwhals_namespace(version: Any) -> Any:
 def provide_upcalls() -> None:
     _upcalls.register_services.provide(_services.register)
     _upcalls.reduce_lazy.provide(reduce_lazy)
+    _upcalls.run_on_worker.provide(run_on_worker)
     _upcalls.narwhals_frame.provide(narwhals_frame)
     _upcalls.narwhals_namespace.provide(narwhals_namespace)

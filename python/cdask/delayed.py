@@ -1,9 +1,11 @@
 """Lazy calls of Python functions: `delayed`.   Source: dask.delayed."""
 import functools
 import operator
+import os
 import types
 
 from . import _abi, _compute, _context, _tasks
+from ._calls import RecordedCall
 from ._computing import _collections, _endings, _replay
 from ._conversion import _values
 from ._binding._annotations import annotations_of_call
@@ -68,6 +70,9 @@ def _identity(thing):
     return thing
 
 
+vars(_identity)["is_identity"] = True
+
+
 def as_lazy(thing):
     """The lazy object of cdask that stands for `thing` among the arguments of a call."""
     if hasattr(type(thing), "_as_lazy"):
@@ -76,7 +81,7 @@ def as_lazy(thing):
     return lazy_of_future(thing) if is_dask_future(thing) else argument_of(thing)
 
 
-def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
+def make(function, args, kwargs=None, name=None, nout=None, traverse=True, site=None):
     """Makes the Delayed of one call."""
     lazies, asked, given = [], annotations_of_call(), (args, kwargs)
     if traverse:
@@ -85,13 +90,15 @@ def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
         args = tuple(_slot(arg, lazies) for arg in args)
         kwargs = {key: _slot(arg, lazies) for key, arg in (kwargs or {}).items()}
     if lazies and _replay.needs_record(lazies):
-        return _replay.recorded(make)(function, *given, name, nout, traverse)
+        return _replay.recorded(make)(function, *given, name, nout, traverse, None if _is_pure(function) else os.urandom(8))
     handle = _context.current()
     if lazies:
         lazies = [one if type(one) is Delayed else as_lazy(one) for one in lazies]
         received = {i: convert for i, one in enumerate(lazies) if (convert := one._received) is not None}
         frames = [one._handle.frame if type(one) is Delayed else one._frame for one in lazies]
-        call = Call(function, args, kwargs, True, received)
+        call = (RecordedCall if site else Call)(function, args, kwargs, True, received)
+        if site:
+            call.site = site
         values = (_abi.dk_value * (len(lazies) + 1))(_values.object_value(call), *map(_abi.dk_lazy, frames))
     else:
         values = _values.object_value(call := Call(function, args, kwargs))
@@ -226,7 +233,7 @@ class Delayed(DaskDelayed, Lazy):
     def __getattr__(self, name):
         if name.startswith("_"):
             raise AttributeError(f"Attribute {name} not found")
-        return (GraphAttribute if name == "dask" else DelayedAttribute)(self, name)
+        return GraphAttribute(self, name) if name == "dask" else _attribute_of(self, name)
 
     def __getitem__(self, key):
         return make(operator.getitem, (self, key))
@@ -254,6 +261,11 @@ class Delayed(DaskDelayed, Lazy):
 
     def __call__(self, *args, **kwargs):
         return make(_apply, (self, args, kwargs), name="apply")
+
+
+@_replay.recorded
+def _attribute_of(owner, name):
+    return DelayedAttribute(owner, name)
 
 
 def _apply(function, args, kwargs):

@@ -193,10 +193,11 @@ def test_effects_are_not_repeated(tmp_path):
     lazy().to_parquet(tmp_path / "p", write_index=False)
     for effect in (lazy().to_parquet(tmp_path / "p", write_index=False, append=True, compute=False),
                    lazy().to_csv(tmp_path / "c.csv", single_file=True, mode="a", compute=False),
-                   lazy().to_csv(tmp_path / "c*.csv", mode="a", compute=False), cdask.delayed(seen.append)(1) == 1):
+                   lazy().to_csv(tmp_path / "c*.csv", mode="a", compute=False)):
         with pytest.raises(TypeError, match="pass meta="):
             cdask.compute(effect, misfitting().c.sum())
-    assert len(seen) <= 1 and len(pd.read_parquet(tmp_path / "p")) in (300, 600)
+    assert cdask.compute(cdask.delayed(seen.append)(1), misfitting().c.sum()) == (None, 299.5)
+    assert seen == [1] and len(pd.read_parquet(tmp_path / "p")) in (300, 600)
 
 
 def test_an_append_that_starts_again_writes_each_row_once(tmp_path):
@@ -236,9 +237,8 @@ def test_persisted_values_that_were_seen_stay():
     with using("cdask"):
         kept = misfitting().assign(r=lambda rows: rows.n.map(lambda n: np.random.random(), meta=("r", float))).persist()
         first = kept.head(3)
-        with pytest.raises(TypeError, match="pass meta="):
-            kept.compute()
-        assert_frame_equal(kept.head(3), first)
+        assert kept.compute().c.sum() == 299.5
+        assert_frame_equal(kept.head(3), first.astype({"c": float}))
 
 
 @pytest.mark.parametrize("call", [
@@ -297,9 +297,8 @@ def test_a_write_that_cannot_be_undone_is_not_repeated(tmp_path):
     pytest.importorskip("sqlalchemy")
     df = lazy().assign(c=lambda rows: rows.n.apply(late(1, 0.5)))
     uri = f"sqlite:///{tmp_path / 'db'}"
-    with pytest.raises(TypeError, match=r"pass meta=\('n', 'float64'\)"):
+    with pytest.warns(UserWarning, match=r"pass meta=\('n', 'float64'\)"):
         df.to_sql("t", uri, if_exists="append")
-    df.to_sql("t", uri, if_exists="replace")
     with contextlib.closing(sqlite3.connect(tmp_path / "db")) as connection:
         assert connection.execute("select sum(c) from t").fetchone() == (299.5,)
 

@@ -126,11 +126,11 @@ def test_dictionaries_of_a_file_reach_python_as_strings(tmp_path):
     assert df[df.keep].s.apply(lambda s: 6 // (len(s.upper()) - 9)).sum().compute() == -6000
 
 
-def test_variables_are_read_when_pandas_reads_them():
+def test_names_are_bound_at_once_and_containers_are_read_later():
     df, table = lazy(), {1: 10}
     made = [df.n.apply(lambda n: n * factor // factor + table.get(n, factor)) for factor in (4, 8)]  # noqa: B023
     table[3] = 0
-    assert [one.compute().tolist() for one in made] == [[n + factor for n in DATA.n] for factor in (4, 8)]
+    assert [one.compute().tolist() for one in made] == [[n + table.get(n, factor) for n in DATA.n] for factor in (4, 8)]
 
 
 def test_variables_stay_as_they_were_when_a_guess_is_corrected():
@@ -140,7 +140,7 @@ def test_variables_stay_as_they_were_when_a_guess_is_corrected():
         terms[0] = term
         df[f"plus {term}"] = df.half.apply(lambda x, more: x + term + more[0], args=(terms,), meta=("x", "float64"))  # noqa: B023
     with pytest.warns(UserWarning, match="pass meta="):
-        assert df[["plus 10", "plus 20"]].max().compute().tolist() == [22, 42]
+        assert df[["plus 10", "plus 20"]].max().compute().tolist() == [32, 42]
 
 
 def appends_in_a_handler(x):

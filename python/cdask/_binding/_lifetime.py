@@ -21,7 +21,7 @@ class Handle:
     joint_keys = None  # in its last plan with other collections, and the first piece of each partition
     is_persisted = False  # itself, and not only what it is made of
     has_effects = False  # of a Delayed: it needs a write, or a delayed call of the user's, which may do anything
-    alone = None  # makes, of the lazy object and options, the expression for a computation of nothing else
+    alone = None  # makes, of the lazy object, the expression for a computation of nothing else
     ending: Any = None  # the call that compute() makes itself, in place of a task (_endings.py)
     origin: Any = None  # the recorded call that has built it, if it depends on a guessed type (_replay.py)
 

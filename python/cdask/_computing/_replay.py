@@ -3,9 +3,9 @@
 The library fixes an expression's types when it is built, but the types of a Python function's results are only a Guess. So each
 public call that makes a guess, or takes an object that depends on one, is recorded as a Step. A partition that does not fit
 raises Misfit. The public call that was computing then corrects the guess, replays the steps after it, and starts again.
+The calls of users' functions that have finished are not repeated (_journal.py).
 
 An object that has lost its record keeps the old expression, whose Misfit reaches the user as a TypeError. No value is wrong.
-So does the Misfit of a computation with tasks that may have effects, such as lazy writes: these must not run again.
 """
 from __future__ import annotations
 
@@ -13,8 +13,10 @@ import contextlib
 import copy
 import dataclasses
 import functools
+import inspect
 import os
 import threading
+import time
 import weakref
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
@@ -22,12 +24,14 @@ from typing import Any, NamedTuple
 from .. import _abi
 from .._binding._lifetime import Handle, Lazy
 from .._binding._warnings import advise
+from ._journal import Journal
 
 PLAIN = frozenset((int, float, str, bytes, bool, type(None)))
 DEPTH_MAX = 4  # of containers among the arguments that are searched for lazy objects
 RESTARTS_UNPROBED = 2  # a probe reads all rows, while most restarts come after a few
 HELPERS: set[type] = set()  # classes such as that of `series.str`, whose objects are recorded like lazy ones
 HOLDERS: set[type] = set()  # classes such as that of `df.loc`, which hold the user's own object and may change it
+REPEATS = "The results so far could not all be kept, so functions are now called twice for some partitions"
 
 
 class Misfit(TypeError):
@@ -36,7 +40,12 @@ class Misfit(TypeError):
     key: tuple[bytes, int]
     correction: Any
     fallback: Any = None  # another correction, for later calls that refuse the types of the first
+    is_news: bool | None = None  # whether to tell the user; None: as the guess says
     is_final = False  # a call has refused to start again, and so must those around it
+
+
+class Unprepared(BaseException):
+    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that."""
 
 
 class Probe(NamedTuple):
@@ -55,6 +64,9 @@ class Guess:
     def __init__(self, warns: bool, basis: Any = None) -> None:
         self.token, self.warns, self.basis = os.urandom(8), warns, basis
         self.probe: Probe | None = None
+        self.is_open = False  # `meta` leaves the types to the results, so a correction is no news to the user
+        self.look: Callable[[], None] | None = None  # computes the first results, as long as the guess is a weak one
+        self.check: int | bytes = 0  # the id() of the Call that raises its Misfit, or that call as a plan has it
         self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
         self.correction: Any = None
         self.fallback: Any = None
@@ -96,6 +108,7 @@ class Running(threading.local):
     call: Any = None  # the outermost public call of this thread: a Step, or its arguments while none is needed
     is_replaying = False
     computations = 0
+    journal: Journal | None = None  # of that call
 
 
 _running = Running()
@@ -113,7 +126,7 @@ def slots_of(kind: type) -> list[str]:
 
 
 def state_of(thing: Any) -> dict[str, Any]:
-    """Its attributes. Ordinary access would resolve a deferred schema, or look for a column."""
+    """Its attributes. Ordinary access would look for a column."""
     kind: Any = type(thing)
     state = dict(object.__getattribute__(thing, "__dict__")) if kind.__dictoffset__ else {}
     for name in slots_of(kind):
@@ -136,8 +149,11 @@ def is_lazy(thing: Any) -> bool:
 
 def has_effects(thing: Any) -> bool:
     """Whether computing it may change anything, as a lazy write or the user's delayed call may."""
-    if hasattr(type(thing), "_has_effects"):
-        return bool(thing._has_effects())
+    return bool(thing._has_effects()) if hasattr(type(thing), "_has_effects") else commits(thing)
+
+
+def commits(thing: Any) -> bool:
+    """Whether computing it commits a write."""
     handle = handle_of(thing)
     return type(handle) is Handle and _abi.dk_frame_has_effects(handle.frame)
 
@@ -154,22 +170,24 @@ def handle_of(thing: Any) -> Any:
         return None
 
 
-def has_handle(thing: Any, handle: Any) -> bool:
-    """The plan of a deferred schema counts as the handle that it was resolved to."""
-    own = handle_of(thing)
-    return own is handle or own is getattr(handle, "resolved", None)
-
-
 def origin_of(thing: Any) -> Origin | None:
     found = _origins.get(id(thing))
     if found is None:
         return None
-    origin = found[0] if has_handle(thing, found[1]) else getattr(handle_of(thing), "origin", None)  # it took another's handle
+    origin = found[0] if handle_of(thing) is found[1] else getattr(handle_of(thing), "origin", None)  # it took another's handle
     return origin if origin and origin.step.recorder else None
 
 
 def set_origin(thing: Any, origin: Origin) -> None:
     _origins[id(thing)] = origin, handle_of(thing), weakref.ref(thing, functools.partial(_origins.pop, id(thing)))
+
+
+def traced_copy(thing: Any) -> Any:
+    """A snapshot that has the same record."""
+    made = snapshot(thing)
+    if origin := origin_of(thing):
+        set_origin(made, origin)
+    return made
 
 
 @functools.cache
@@ -186,10 +204,10 @@ def refreshed(thing: Any) -> Any:
     if not origin.is_stale:
         return thing
     made = origin.step.outputs[origin.position]
-    if is_lazy(thing) and thing.__class__ is made.__class__:
+    if is_lazy(thing) and type(thing) is type(made):
         for name in state_of(thing).keys() - state_of(made).keys():
             object.__delattr__(thing, name)
-        object.__setattr__(with_state(thing, state_of(made)), "__class__", type(made))
+        with_state(thing, state_of(made))
     else:
         thing = traceable(with_state(object.__new__(type(made)), state_of(made)))
     set_origin(thing, origin._replace(version=origin.step.version))
@@ -267,8 +285,7 @@ class Recorder(NamedTuple):
 
     again: Callable[..., Any]  # makes the call again. A method is looked up by name, because its object's class may change
     has_outputs: bool = True  # False: its results are values
-    is_repeatable: bool = True  # False: a call that has failed may have had effects
-    is_identity: bool = False  # whether it returns its argument, whatever the types are
+    selects_by_type: bool = False  # then no partition may ever contradict the guess for a column that it drops
     prepare: Callable[[tuple, dict[str, Any]], tuple[tuple, dict[str, Any]]] | None = None  # of arguments, before the record
     futures_of: Callable[[Any], list[Any]] | None = None  # of its results, which need no record once these have finished
 
@@ -279,14 +296,19 @@ class Step:
     def __init__(self, recorder: Recorder, args: tuple, kwargs: dict[str, Any]) -> None:
         self.recorder: Recorder | None = recorder
         self.guesses: dict[tuple[Any, int], Guess] = {}
-        self.names: list[Any] = []  # of the guesses of this run
+        self.names: list[Any] = []  # of the guesses and sites of this run
+        self.sites: dict[tuple[Any, int], bytes] = {}
+        self.watched: list[Callable[[], bool]] = []  # whether something that the expression has a copy of has changed
+        self.journals: list[Journal] = []  # of its futures, or with results that wait for the next computation
+        self.is_settled = False  # whether it is too late for a look at the guesses behind it
         self.notes: list[str] = []  # for explain()
         self.inputs: list[Input] = []
         self.given: list[Any] = []  # the caller's own objects, during the call
         self.outputs: list[Any] = []  # once it was replayed
         self.futures: list[Any] = []
         self.lock = threading.RLock()  # of replays
-        self.version, self.checked, self.is_stale, self.is_repeatable = 0, Guess.corrections, False, recorder.is_repeatable
+        self.version, self.checked, self.is_stale, self.is_repeatable = 0, Guess.corrections, False, True
+        self.selects_by_type = recorder.selects_by_type or kwargs.get("numeric_only") is True
         self.is_in_place = kwargs.get("inplace") is True
         # Tasks share a function's further arguments with the caller, and these may be large.
         copies = recorder.has_outputs and not any(callable(one) and not is_lazy(one) for one in (*args, *kwargs.values()))
@@ -302,10 +324,6 @@ class Step:
         self.is_repeatable &= not hasattr(type(thing), "__next__")  # an iterator or a file
         return copy.copy(thing) if copies and is_mutable(thing) else thing
 
-    @property
-    def has_effects(self) -> bool:
-        return any(has_effects(one.thing) for one in self.inputs)
-
     def finish(self, made: Any) -> Any:
         """Notes that the result, and the inputs that the call has changed, come from this step. A call that does nothing with
         the guessed types may do something with others, so its result is recorded, too."""
@@ -313,18 +331,19 @@ class Step:
         if recorder is None or not (recorder.has_outputs and self.is_repeatable):
             return made
         if recorder.futures_of:
-            self.futures = recorder.futures_of(made)
-            if not self.futures or self.has_effects:
+            self.is_settled = True
+            self.futures, self.journals = recorder.futures_of(made), [journal()]
+            if not self.futures or any(map(commits, given)):
                 return made
             _unfinished.add(self)
         handles = [handle_of(one.thing) for one in self.inputs]
-        is_changed = [not has_handle(thing, handle) or self.is_in_place and thing is given[0]
+        is_changed = [handle_of(thing) is not handle or self.is_in_place and thing is given[0]
                       for thing, handle in zip(given, handles, strict=True)]
         were_changed = {id(thing): is_so for thing, is_so in zip(given, is_changed, strict=True)}
 
         def own(thing: Any) -> Any:
             is_borrowed = not were_changed.get(id(thing), id(thing) not in _origins)
-            return snapshot(thing) if is_borrowed and not recorder.is_identity else thing
+            return snapshot(thing) if is_borrowed else thing
 
         made = type(made)(map(own, made)) if type(made) in (list, tuple) and outputs_in(made) else own(made)
         made = traceable(made) if type(made) in HELPERS else made
@@ -344,10 +363,14 @@ class Step:
         self.is_stale |= not all(guess.is_used for guess in self.guesses.values())
         if not self.is_stale or self.recorder is None:
             return
+        if self.futures and not self.take_over():
+            return self.release()
+        if self.futures and not journal().stop():
+            advise(f"a partition of a persisted result has other types than expected. {REPEATS}")
         cancel_unfinished(self.futures)
         things = {one: snapshot(one.thing) for one in self.inputs}
         args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)
-        outer, self.names, self.notes = _running.call, [], []
+        outer, self.names, self.notes, self.watched = _running.call, [], [], []
         _running.call, _running.is_replaying = self, True
         try:
             made = self.recorder.again(*args, **kwargs)
@@ -355,8 +378,18 @@ class Step:
             _running.call, _running.is_replaying = outer, False
         self.guesses = {key: guess for key, guess in self.guesses.items() if guess.is_used or not guess.is_probed}
         self.outputs, self.is_stale = [*things.values(), *outputs_in(made)], False
-        self.futures = self.recorder.futures_of(made) if self.recorder.futures_of else []
+        if self.recorder.futures_of:
+            self.futures, self.journals = self.recorder.futures_of(made), [journal()]
         self.version += 1
+
+    def take_over(self) -> bool:
+        """Gives the running call the kept results of a persist(), and returns whether that has failed. It waits for the tasks,
+        whose keys a new graph may share."""
+        for future in self.futures:
+            while future.status == "pending":
+                time.sleep(0.01)
+        journal().earlier |= {each for one in self.journals for each in (one, *one.earlier)} - {journal()}
+        return any(future.status != "finished" for future in self.futures)
 
     def release_if_finished(self) -> None:
         """The record would keep the results alive that these were computed from."""
@@ -366,7 +399,7 @@ class Step:
             self.release()
 
     def release(self) -> None:
-        self.inputs, self.arguments, self.guesses, self.futures = [], None, {}, []
+        self.inputs, self.arguments, self.guesses, self.futures, self.journals = [], None, {}, [], []
         self.recorder = self.recorder if self.version else None  # the user may still hold the first, failed result
         _unfinished.discard(self)
 
@@ -379,23 +412,16 @@ def cancel_unfinished(futures: list[Any]) -> None:
             future.cancel()
 
 
-def steps_up_to(last: Step) -> Iterator[Step]:
-    stack, seen = [last], {last}
+def steps_up_to(*lasts: Step) -> Iterator[Step]:
+    """Each comes after those that it depends on."""
+    stack, seen = [(one, False) for one in reversed(lasts)], set()
     while stack:
-        step = stack.pop()
-        before = {one.origin.step for one in step.inputs if one.origin} - seen
-        seen |= before
-        stack += before
-        yield step
-
-
-def keep_persisted(last: Step) -> None:
-    """The user has seen values of `last`. What was persisted for them is never computed again: it might get other values."""
-    for step in steps_up_to(last):
-        if step in _unfinished:
-            step.release()
-        if not _unfinished:
-            return
+        step, is_due = stack.pop()
+        if is_due:
+            yield step
+        elif step not in seen:
+            seen.add(step)
+            stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
 
 
 def outputs_in(made: Any) -> list[Any]:
@@ -430,25 +456,25 @@ def note(text: str) -> None:
         step.notes.append(text)
 
 
-def replace_arguments(copies: Mapping[int, Any]) -> None:
-    """A replay of the running call gets these copies, by the id() of their originals, which may change meanwhile."""
+def pin_arguments(copies: Mapping[int, Any], has_changed: Callable[[], bool]) -> None:
+    """A replay of the running call gets these copies, by the id() of their originals. One is due if has_changed()."""
     if step := running_step():
         step.arguments = changed(step.arguments, lambda one: copies.get(id(one), one), -1)
+        step.watched.append(has_changed)
 
 
 def notes_behind(things: Iterable[Any]) -> list[str]:
     """Those of earlier calls come first."""
-    notes: list[str] = []
-    stack = [(origin.step, False) for origin in map(origin_of, things) if origin][::-1]
-    seen = set()
-    while stack:
-        step, is_due = stack.pop()
-        if is_due:
-            notes += dict.fromkeys(step.notes)
-        elif step not in seen:
-            seen.add(step)
-            stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
-    return notes
+    steps = steps_up_to(*(origin.step for origin in map(origin_of, things) if origin))
+    return [text for step in steps for text in dict.fromkeys(step.notes)]
+
+
+def new_site(*called: Any) -> bytes | None:
+    """Names a use of the functions among `called` by the running call, and is the same in a replay."""
+    if (step := running_step()) is None:
+        return None
+    step.names.append(name := tuple(one.__code__ for one in called if inspect.isfunction(one)))
+    return step.sites.setdefault((name, step.names.count(name)), os.urandom(8))
 
 
 def new_guess(name: Any, warns: bool, basis: Any = None) -> Guess | None:
@@ -461,7 +487,7 @@ def new_guess(name: Any, warns: bool, basis: Any = None) -> Guess | None:
     step.names.append(name)
     if key not in step.guesses or step.guesses[key].is_probed and step.guesses[key].basis != basis:
         step.guesses[key] = Guess(warns, basis)
-    step.guesses[key].is_used = True
+    step.guesses[key].is_used, step.guesses[key].look = True, None
     return step.guesses[key]  # type: ignore[no-any-return]
 
 
@@ -469,15 +495,74 @@ def is_replaying() -> bool:
     return _running.is_replaying
 
 
+def is_recording() -> bool:
+    return type(_running.call) is Step
+
+
+def journal() -> Journal:
+    _running.journal = _running.journal or Journal()
+    return _running.journal
+
+
+def guess_of(misfit: Misfit) -> Guess | None:
+    return _guesses.get(misfit.key[0])
+
+
 @contextlib.contextmanager
 def outside_calls() -> Iterator[None]:
     """For tasks that run in the caller's thread: their calls are not part of the one that computes."""
-    outer, _running.call = _running.call, None
+    outer = _running.call, _running.journal
+    _running.call = _running.journal = None
     _running.computations += 1
     try:
         yield
     finally:
-        _running.call = outer
+        _running.call, _running.journal = outer
+
+
+# ---- before a computation ----
+
+
+def notice_changes(last: Step) -> bool:
+    """Marks the steps whose expressions have copies of containers that have changed. Returns whether there are any."""
+    outdated = [step for step in steps_up_to(last) if step is not last and any(has_changed() for has_changed in step.watched)]
+    for step in outdated:
+        step.guesses, step.watched, step.is_stale = {}, [], True
+        Guess.corrections += 1
+    return bool(outdated)
+
+
+def weak_guesses(last: Step) -> list[Guess]:
+    return [guess for step in steps_up_to(last) if step is not last for guess in step.guesses.values() if guess.look]
+
+
+def prepare(settles: bool = False) -> None:
+    """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
+    first results have to confirm weak guesses."""
+    step = _running.call
+    if is_recording() and not _running.is_replaying and not step.is_settled:
+        step.is_settled = any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step)
+        if notice_changes(step) or step.is_settled:
+            raise Unprepared
+
+
+def settle(last: Step) -> None:
+    """Looks at the first results of the weak guesses before a step. The next computation gets these results."""
+    own = journal()
+    own.reuses = True
+    for step in list(steps_up_to(last))[:-1]:
+        refresh(step)
+        for guess in step.guesses.values():
+            if guess.look:
+                guess.look()
+                guess.look = None
+    if own.runs:
+        if not own.stop():
+            advise(f"the types of a function's results were needed early: pass an example of the result as meta. {REPEATS}")
+        own.publish(is_offered=True)
+        for step in steps_up_to(last):
+            step.journals += [own] if step.guesses else []
+    _running.journal = None
 
 
 # ---- calls ----
@@ -495,17 +580,23 @@ def misfit_behind(problem: BaseException | None) -> Misfit | None:
 def corrects(problem: Exception, step: Step | None, seen: set[Any]) -> bool:
     """Corrects the guess that has caused `problem`, if one has. Returns whether to make the call again."""
     misfit = misfit_behind(problem)
-    guess = None if misfit is None else _guesses.get(misfit.key[0])
+    guess = None if misfit is None else guess_of(misfit)
     if misfit is None or guess is None or misfit.key in seen:
         return False
     seen.add(misfit.key)
     guess.correct(misfit)
-    misfit.is_final |= step is not None and (not step.is_repeatable or step.has_effects)
     if misfit.key == guess.key or misfit.is_final:
         return False
-    if guess.warns:
-        advise(f"{misfit.args[0]}. Without that, cdask now computes again, so functions are called twice for some partitions")
-    return True
+    for persisted in _unfinished.intersection(steps_up_to(step)) if step else ():
+        persisted.take_over()
+    is_kept = journal().stop()
+    misfit.is_final = not is_kept and step is not None and any(
+        has_effects(one.thing) and not commits(one.thing) for one in step.inputs)
+    if not is_kept and not misfit.is_final:
+        advise(f"{misfit.args[0]}. {REPEATS}")
+    elif guess.warns and not guess.is_open if misfit.is_news is None else misfit.is_news:
+        advise(misfit.args[0])
+    return not misfit.is_final
 
 
 def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
@@ -525,7 +616,7 @@ def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
 
 def falls_back(problem: Exception, seen: set[Any]) -> bool:
     """For a replay that has failed: other partitions may have the types that the calls were written for. Returns whether one of
-    the guesses that were corrected had a fallback."""
+    the guesses with these keys had a fallback."""
     guesses = {guess for token, _ in seen if (guess := _guesses.get(token)) and guess.fallback}
     for guess in guesses:
         guess.change(str(problem), guess.fallback)
@@ -537,28 +628,52 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
     """Makes a call until no guess is wrong. `step` is that of an attempt that has failed."""
     for one in list(_unfinished) if _unfinished else ():
         one.release_if_finished()
+    settles = has_settled = False
     while True:
-        earlier, call, is_built = step, function, False
+        earlier, call, is_built, computations = step, function, False, _running.computations
         try:
+            if settles and step:
+                _running.call, step.is_settled = step, True
+                settle(step)
+                settles, has_settled = False, True
             if Guess.corrections:
                 receiver = args[0] if args else None
                 args, kwargs = changed((args, kwargs), refreshed, -1)
                 call = function if not args or args[0] is receiver else recorder.again
-            is_built = True
             _running.call = step = Step(recorder, args, kwargs)
-            if earlier and not any(one.origin and one.origin.is_stale for one in earlier.inputs):
-                step.guesses = earlier.guesses
-            computations = _running.computations
-            made = call(*args, **kwargs)
-            if _unfinished and _running.computations != computations and not outputs_in(made):
-                keep_persisted(step)
-            return step.finish(made)
+            if earlier:
+                step.sites = earlier.sites
+                step.guesses = {} if any(one.origin and one.origin.is_stale for one in earlier.inputs) else earlier.guesses
+            if not step.is_repeatable:
+                prepare(settles=True)
+            is_built = True
+            return step.finish(call(*args, **kwargs))
+        except Unprepared:
+            settles = bool(step and step.is_settled)
         except Exception as problem:
-            if not corrects(problem, step, seen) and (is_built or misfit_behind(problem) or not falls_back(problem, seen)):
+            step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem)
+            if misfit:
+                misfit.is_final |= is_built and not step.is_repeatable
+                if not corrects(problem, step, seen):
+                    raise
+                has_settled = False
+            elif not (settles or has_settled or is_built and _running.computations != computations) and weak_guesses(step):
+                weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
+                settles = not falls_back(problem, weak)  # the call may accept the real types
+            elif is_built or not falls_back(problem, seen):
                 raise
-            function = call
+        function = call
         if step and is_built and len(seen) > RESTARTS_UNPROBED:
             probe_guesses(step, kwargs)
+
+
+def resumed(function: Callable, lazies: list[Any], misfits: list[Misfit], earlier: Journal) -> list[Any]:
+    """function(lazies) once more, in a new thread, after its tasks have failed. Empty: it would not help."""
+    recorder, _running.journal = Recorder(function, has_outputs=False), earlier
+    seen: set[Any] = set()
+    step = Step(recorder, (lazies,), {})
+    is_corrected = [corrects(one, step, seen) for one in misfits]
+    return attempted(function, recorder, (lazies,), {}, step, seen) if any(is_corrected) else []
 
 
 def needs_record(lazies: list[Any]) -> bool:
@@ -569,14 +684,14 @@ def needs_record(lazies: list[Any]) -> bool:
 def recorded(function: Callable, again: Callable | None = None, **options: Any) -> Callable:
     """Makes `function` a public call. The options are those of Recorder."""
     recorder = Recorder(again or function, **options)
-    prepare = recorder.prepare
+    prepared = recorder.prepare
 
     @functools.wraps(function)
     def public_call(*args: Any, **kwargs: Any) -> Any:
         if _running.call is not None:
             return function(*args, **kwargs)
-        if prepare:
-            args, kwargs = prepare(args, kwargs)
+        if prepared:
+            args, kwargs = prepared(args, kwargs)
         _running.call = call = recorder, args, kwargs
         try:
             if _origins and (any_has_origin(args) or kwargs and any_has_origin(kwargs.values())):
@@ -586,9 +701,16 @@ def recorded(function: Callable, again: Callable | None = None, **options: Any) 
                 return made if _running.call is call else _running.call.finish(made)
             except Exception as problem:
                 seen: set[Any] = set()
-                if _running.call is call or not corrects(problem, _running.call, seen):
+                if _running.call is call or not _running.call.is_repeatable or not corrects(problem, _running.call, seen):
                     raise
             return attempted(function, recorder, args, kwargs, _running.call, seen)
         finally:
-            _running.call = None
+            _running.call = _running.journal = None
     return public_call
+
+
+@functools.partial(recorded, has_outputs=False)
+def settled(things: Any) -> Any:
+    """Lazy objects for a consumer that cannot restart, with types that first results have confirmed. They change in place."""
+    prepare(settles=True)
+    return things

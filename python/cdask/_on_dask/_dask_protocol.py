@@ -13,6 +13,7 @@ from typing import Any
 
 from .. import _abi, _context
 from .._binding._lifetime import as_persisted
+from .._computing._replay import settled
 from .._conversion import _values
 from .._serializing import _pickling
 from .._support import _patches
@@ -77,7 +78,7 @@ def expression_of(lazy: Any) -> int:
 @contextlib.contextmanager
 def planned_together(collections: Iterable[Any]) -> Iterator[None]:
     """In the block, cdask's collections among these give Dask the parts of one plan. The files of a write keep their own."""
-    ours = [one for one in collections
+    ours = [settled(one) for one in collections
             if getattr(type(one), "_dask_graph", None) is DaskCollection._dask_graph and one._whole is None]
     frames = {expression_of(one): one._frame for one in ours}
     if len(frames) < 2 or all(one._handle in joint_plan.get({}) for one in ours):
@@ -104,7 +105,7 @@ class DaskCollection:
 
     def _dask_graph(self) -> Any:
         """Dask asks for the graph and its keys many times, and they must fit each other."""
-        handle = self._handle
+        handle = settled(self)._handle
         if (joint := joint_plan.get({}).get(handle)) is not None:
             return joint
         if handle.dask_graph is None:
@@ -143,7 +144,7 @@ class DaskCollection:
     def __dask_postcompute__(self) -> tuple[Any, tuple]:
         from .._conversion._schema import Schema
         from ._to_dask import finisher
-        return self._with_futures(finisher(_pickling.pickled(Schema(self, has_divisions=False)))), ()
+        return self._with_futures(finisher(_pickling.pickled(Schema(settled(self), has_divisions=False)))), ()
 
     def _with_futures(self, function: Any) -> Any:
         from .._for_dask._dask_api import TaskRef

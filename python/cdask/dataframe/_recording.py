@@ -37,7 +37,6 @@ Arguments = tuple[tuple, dict[str, Any]]
 UNRECORDED = frozenset("""assign at compute divisions dtype iat iloc known_divisions loc name ndim npartitions partitions persist
     pipe __bool__ __call__ __deepcopy__ __del__ __dir__ __getattr__ __hash__ __init__ __init_subclass__ __narwhals_lazyframe__
     __new__ __reduce__ __repr__ __setattr__""".split())
-UNREPEATABLE = frozenset(("to_hdf", "to_sql"))  # partitions that were written stay after a failure
 
 
 def record_calls(module: dict[str, Any]) -> None:
@@ -51,12 +50,35 @@ def record_calls(module: dict[str, Any]) -> None:
                 setattr(owner, name, recorded_method(name, member))
             elif is_recorded(name) and type(member) is property:
                 setattr(owner, name, recorded_property(name, member))
+    module["DataFrame"].__getattr__ = with_real_columns(module["DataFrame"].__getattr__)
+    for name in ("dtype", "name"):
+        setattr(module["Index"], name, of_real_index(getattr(module["Index"], name)))
     for name in module["__all__"]:
         function = module[name]
         if inspect.isfunction(function) and function.__module__.startswith(__package__) and not name.startswith(
                 ("assert_", "from_", "read_")):
-            module[name] = _replay.recorded(function, is_repeatable=name not in UNREPEATABLE)
+            module[name] = _replay.recorded(function)
             module[name].__module__ = module["__name__"]  # where pickle finds it
+
+
+def of_real_index(member: Any) -> property:
+    """A property of an Index, about which `meta` may say nothing."""
+    def getter(self: Any) -> Any:
+        return member.fget(_replay.settled(self) if _replay.needs_record([self]) else self)
+    return property(getter, member.fset, member.fdel, member.__doc__)
+
+
+def with_real_columns(lookup: Callable) -> Callable:
+    """__getattr__() that also finds the columns that were made of a function's index, of which `meta` says nothing."""
+    def attribute(self: Any, name: str) -> Any:
+        try:
+            return lookup(self, name)
+        except AttributeError:
+            if name.startswith("_") or not _replay.needs_record([self]) or not (origin := _replay.origin_of(self)) \
+                    or origin.step.guesses:
+                raise
+        return lookup(_replay.settled(self), name)
+    return attribute
 
 
 def with_subclasses(*kinds: type) -> Iterator[type]:
@@ -106,6 +128,8 @@ def with_cases(args: tuple, kwargs: dict[str, Any]) -> Arguments:
 def with_delayed_results(args: tuple, kwargs: dict[str, Any]) -> Arguments:
     """Of map_partitions(), which computes delayed arguments at once."""
     further = {key: one for key, one in kwargs.items() if key not in ("func", "meta")}
+    if isinstance(kwargs.get("meta"), Iterator):
+        kwargs = {**kwargs, "meta": list(kwargs["meta"])}
     return (*args[:2], *with_results(args[2:])), {**kwargs, **with_results(further)}
 
 
@@ -144,7 +168,7 @@ def recorded_method(name: str, method: Callable) -> Callable:
     def again(self: Any, /, *args: Any, **kwargs: Any) -> Any:
         return getattr(self, name)(*args, **kwargs)
 
-    made = _replay.recorded(method, again, is_repeatable=name not in UNREPEATABLE, prepare=PREPARATIONS.get(name))
+    made = _replay.recorded(method, again, selects_by_type=name in ("describe", "select_dtypes"), prepare=PREPARATIONS.get(name))
     return with_variables(made) if name in ("eval", "query") else made
 
 

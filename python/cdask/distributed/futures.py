@@ -56,7 +56,7 @@ class Future(DaskDelayed):
     """
 
     __slots__ = ("key", "_client", "_handle", "_finish", "_received", "_cancelled_for", "_callbacks", "_for_dask",
-                 "__weakref__")
+                 "_restart", "_refusal", "__weakref__")
 
     def __init__(self, key, client=None):
         client, handle = client or client_for(), _abi.future_p()
@@ -69,7 +69,7 @@ class Future(DaskDelayed):
 
     def _init(self, client, handle, key=None, lazy=None):
         self._client, self._handle, self._cancelled_for = client, FutureHandle(handle), None
-        self._finish = self._received = self._for_dask = None
+        self._finish = self._received = self._for_dask = self._restart = self._refusal = None
         if lazy is not None:
             self._finish, self._received = lazy._finish_part, lazy._received
         self._callbacks = None
@@ -134,9 +134,27 @@ class Future(DaskDelayed):
             None if the future was unpickled and no client is open.
         """
         try:
-            handle = self._handle
+            restart = self._restart
         except RuntimeError:
             return None
+        state = self._state()
+        if restart is None or state == "pending":
+            return state
+        if state == "error" and restart.applies_to(self) or self._restart not in (restart, None):
+            return "pending"
+        self._restart = None
+        return state
+
+    def _become(self, other):
+        """Stands for the task of another future from now on, unless it is no longer wanted."""
+        if self._state() == "error":
+            if other._restart:
+                other._restart.lazies[self] = other._restart.lazies.pop(other)
+            self.key, self._finish, self._received, self._for_dask = other.key, other._finish, other._received, None
+            self._handle, self._restart = other._handle, other._restart
+
+    def _state(self):
+        handle = self._handle
         return STATUSES[_abi.dk_future_state(handle)] if handle and not self._cancelled_for else "cancelled"
 
     @property
@@ -214,8 +232,9 @@ class Future(DaskDelayed):
         status = self.status
         if status == "cancelled":
             return FutureCancelledError(self.key, *self._why_cancelled())
-        if status != "error":
-            return None
+        return self._refusal or self._exception() if status == "error" else None
+
+    def _exception(self):
         raised = self._raised()
         problem = None
         try:
@@ -338,6 +357,8 @@ class Future(DaskDelayed):
             self._client._watch(self)
 
     def _tell_done(self):
+        if self._restart and self._client._handle and not self.done():
+            return  # the restart watches it again
         with self._client._callbacks_lock:
             callbacks, self._callbacks = self._callbacks or [], None
         for callback in callbacks:
@@ -379,7 +400,7 @@ class Future(DaskDelayed):
         -------
         None
         """
-        self._handle = self._for_dask = None
+        self._handle = self._for_dask = self._restart = None
 
     def __reduce__(self):
         return _unpickled, (self.key,)

@@ -28,6 +28,9 @@ def direct_of(choice):
 
 def gathered(client, futures, timeout=None, direct=None):
     """The results of futures of one client, in a list. Raises the exception of the first task that failed."""
+    for future in futures:
+        if future._restart:
+            future._wait(timeout)
     handles = handles_of(futures)
     values = (_abi.dk_value * len(futures))()
     try:

@@ -1,15 +1,16 @@
 """What a client submits: function calls, graphs and collections.   Source: distributed.client.Client."""
 import array
 import ctypes
+import functools
 
 from .. import _abi, _tasks, local
-from .._computing import _collections
+from .._computing import _collections, _replay
 from .._conversion import _values
 from .._serializing import _pickling
 from .._binding._annotations import SubmitOptions
 from .._calls import Batch, Call, Keywords
 from .._support._collector import collector_paused
-from .._compute import Options, run_on
+from .._compute import Options, journaled, run_on
 from .._binding._errors import call
 from .._binding._ignored import warn_of_unused
 from .._binding._lifetime import Lazy
@@ -22,6 +23,7 @@ from .futures import Future
 from .futures_of import futures_of
 from .gathering import handle_of, handles_of
 from .map_graph import MapGraph
+from .restarts import Restart
 from .tokens import call_tokens, random_token
 
 # Calls in the first message of a map. The workers begin with them while the client packs the next, twice as many each time.
@@ -288,12 +290,17 @@ class Submitting:
         made = dict(zip(lazies, self._compute(list(lazies.values()), options)))
         return [made.get(id(thing), thing) for thing in things]
 
+    @functools.partial(_replay.recorded, has_outputs=False)
     def _compute(self, lazies, options):
-        graph, ids = _abi.graph_p(), (_abi.dk_task_id * len(lazies))()
+        _replay.prepare(settles=True)
+        graph, ids, chosen = _abi.graph_p(), (_abi.dk_task_id * len(lazies))(), Options(self, **options.wished)
         try:
-            run_on(_abi.dk_frame_graph_with, lazies, Options(self, **options.wished), ctypes.byref(graph), ids)
-            with Batch():
-                return self._begun(graph, ids, None, options, lazies)
+            run_on(_abi.dk_frame_graph_with, lazies, chosen, ctypes.byref(graph), ids)
+            with journaled(chosen, list(map(_replay.handle_of, lazies)), True), Batch():
+                futures = self._begun(graph, ids, None, options, lazies)
+            if _replay.is_recording():
+                Restart(functools.partial(self._compute, options=options), lazies, futures)
+            return futures
         finally:
             _abi.dk_graph_free(graph)
 

@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._computing import _replay
 from ..._computing._collections import compute as compute_all
 from ..._computing._portable import steps_of
 from ..._conversion import _carried, _labels, _logical
@@ -78,6 +79,10 @@ def may_read_database(rows: Any) -> bool:
     return not all(function.startswith(b"frame.") for function, _, _ in steps_of(rows))
 
 
+def prepared(writer: TableWriter, *_: Any) -> Any:
+    return writer.prepare()
+
+
 class SqlWriting(Collection):
     """The method of DataFrame and Series that writes a table of a database."""
 
@@ -134,8 +139,10 @@ class SqlWriting(Collection):
         target = Target(name, schema, example.iloc[:0], options, chunksize, method, set(given))
         writer = TableWriter(Database("to_sql", uri, engine_kwargs), target, if_exists,
                              must_wait=if_exists != "append" or may_read_database(rows), is_lazy=not compute)
-        steps = [delayed(writer.prepare)()]
-        for number, part in enumerate(rows.to_delayed()):
+        parts = list(rows.partitions)
+        # The table is created with the types that the last partition may still correct.
+        steps = [delayed(prepared, name="prepare")(writer, *(map(delayed(len), parts) if _replay.is_recording() else ()))]
+        for number, part in enumerate(parts):
             steps.append(delayed(writer.write_partition)(part, number, steps[0 if parallel else -1]))
         written = delayed(writer.finish, name="cdask.commit-sql")(*steps[1:])
         if not compute:

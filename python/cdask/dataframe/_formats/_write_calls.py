@@ -123,7 +123,7 @@ class DelayedWrite:
             object.__setattr__(file, name, value)
         return file
 
-    def join(self, files: list[DelayedFile], *_: Any) -> list[Any]:
+    def join(self, files: list[DelayedFile]) -> list[Any]:
         numbers = sorted({file._number for file in files})
         shared = dict(zip(numbers, self.write(numbers))) if len(numbers) > 1 else {}
         return [shared.get(file._number, file) for file in files]

@@ -388,7 +388,9 @@ class Writing(SqlWriting):
                      "append": append or not (i == 0 or "*" in path + key)} for i, name in enumerate(names)]
         options = {**({} if scheduler is None else {"scheduler": scheduler}), **(dask_kwargs or {})}
         if is_open:  # a copy cannot take the place of a file that its owner goes on writing
-            for part, one in zip(rows.persist(**options).partitions, settings):
+            rows = rows.persist(**options)
+            rows.index.size.compute(**options)  # on a cluster, a partition may still correct the types
+            for part, one in zip(rows.partitions, settings):
                 part.compute(**options).to_hdf(path_or_buf, **one)
             return [path]
         written, run = hdf_writes(rows.partitions, paths, settings)

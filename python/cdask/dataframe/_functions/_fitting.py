@@ -15,21 +15,23 @@ from .._support._typed import Typed, type_with_na, with_columns
 class Fitted(Typed):
     """Runs a call and converts its result to the dtypes of `meta`."""
 
-    def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = ()) -> None:
-        """`widened` is for Checked, which cannot tell from rows that are int64 already."""
+    def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = (), undeclared: Collection[Any] = ()) -> None:
+        """`widened` is for Checked, which cannot tell from rows that are int64 already. The `undeclared` columns have
+        their dtypes in `meta` from other results, and are not converted."""
         super().__init__(call, meta, only_missing=True)
-        self.widened = widened
+        self.widened, self.undeclared = widened, undeclared
 
     def __call__(self, *parts: Any) -> Any:
         made = super().__call__(*parts)
         refuse_lazy(made, "the function's result")
         if not isinstance(self.types, dict):
             made = as_rows(made) if pd.api.types.is_scalar(made) or isinstance(made, pd.Index) else made
-            return fitted(made, self.types) if isinstance(made, pd.Series) else made
+            return fitted(made, self.types) if isinstance(made, pd.Series) and not self.undeclared else made
         if not isinstance(made, pd.DataFrame) or not made.columns.is_unique:
             return made
         made = in_order_of(made, list(self.types))
-        others = [name for name, dtype in made.dtypes.items() if name in self.types and dtype != self.types[name]]
+        others = [name for name, dtype in made.dtypes.items() if name in self.types and dtype != self.types[name]
+                  and name not in self.undeclared]
         return with_columns(made, {name: fitted(made[name], self.types[name]) for name in others}) if others else made
 
 

@@ -21,6 +21,8 @@ from .._calls._from_memory import from_pandas
 class Taken:
     """Gives the result of a partition's call. It keeps the Python objects of the calls alive, for KnownCall."""
 
+    site = None  # the calls keep their results themselves
+
     def __init__(self, label: str, calls: Sequence[Lazy] = ()) -> None:
         self.__name__, self.calls, self.runs_user_code = label, calls, True
 

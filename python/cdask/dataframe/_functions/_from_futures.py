@@ -29,6 +29,7 @@ class Pickled(_tasks.Call):
 
 class Unpickled:
     runs_user_code = True
+    site = None  # the futures have the results
 
     def __init__(self, label: str) -> None:
         self.__name__ = label

@@ -37,7 +37,6 @@ class Correction(NamedTuple):
     real: frozenset[Any] = frozenset()  # labels of columns; None is that of a Series
     has_real_shape: bool = False  # its class, and its columns
     has_real_index: bool = False
-    has_index: bool = True  # False: the index was dropped before the check
 
 
 def corrected(guess: _replay.Guess | None) -> Any:
@@ -135,6 +134,12 @@ def are_other_times(column: pd.Series, wanted: Any) -> bool:
     return bool(ticks > 1 and (column.dropna().array.asi8 % ticks).any())  # type: ignore[attr-defined]
 
 
+def are_no_times(column: pd.Series, like: pd.Series) -> bool:
+    """Whether wide times or periods are expected, whose conversion would take these numbers or strings for times."""
+    has_times = family_of_example(like) == "timestamp" or isinstance(like.dtype, pd.PeriodDtype)
+    return has_times and bool(column.notna().any()) and family_of(column.dropna()) != family_of_example(like)
+
+
 def fits_level(level: pd.Index, wanted: pd.Index, is_alone: bool) -> bool:
     """`is_alone`: the index has no other level. Row keys store categories as their values."""
     if level.dtype == wanted.dtype != OBJECT:
@@ -227,8 +232,7 @@ class Checked:
         """`widened`: the narrow dtypes for which the function gets int64. Its results get them back if their values fit."""
         has_gaps = OBJECT in dtypes_of(meta) and len(meta) > 2  # its first objects may be missing
         self.call, self.key, self.meta = call, guess.key, (sample_of(meta) if has_gaps else meta.iloc[:2]).copy()
-        has_index = not getattr(call.function, "drops_index", False)
-        self.known = (guess.correction or Correction(None))._replace(example=None, has_index=has_index)
+        self.known = (guess.correction or Correction(None))._replace(example=None)
         self.objects = {label for label, of in types.items() if _carried.is_objects(of)}
         self.unchecked = {label for label, of in types.items() if _carried.is_carried(of)}
         self.checks_index, self.has_plain_index = checks_index, has_plain_index
@@ -281,6 +285,9 @@ class Checked:
         expected = zip(labels_of(self.meta), columns_of(self.meta), strict=True)
         for i, (column, (label, like)) in enumerate(zip(columns_of(made), expected, strict=True)):
             family = ANY if label in self.unchecked else family_of_example(like)
+            if label in self.unchecked and label not in self.objects and are_no_times(column, like):
+                misfits[i] = column
+                continue
             if self.has_new_gaps(column, like.dtype):
                 misfits[i] = column.astype("float64")
                 continue

@@ -10,8 +10,11 @@ from ..._serializing import _pickling
 from .._translation._conditions import native
 
 
-def called_where(values: Any, mask: Any, call: _tasks.Call, *columns: Any) -> Any:
+def called_where(values: Any, mask: Any, call: _tasks.Call, *columns: Any, guess: Any = None) -> Any:
     """`values`, with the results of `call` in the rows of `mask`. It gets these rows of `columns`, a morsel at a time, as a
     dataframe with plain types and without names or index."""
     _tasks.begin()
-    return native("call_where", values, mask, "python", binascii.b2a_base64(_pickling.pickled(call)).decode(), *columns)
+    packed = binascii.b2a_base64(_pickling.pickled(call))
+    if guess:
+        guess.check = packed
+    return native("call_where", values, mask, "python", packed.decode(), *columns)

@@ -27,6 +27,7 @@ from ._from_calls import from_delayed_calls
 from ._from_futures import are_on_cluster, from_futures, versions_behind
 from ._guesses import corrected
 from ._meta import as_described, example_index, has_index
+from ._once import once
 from ._user_meta import Mapping, is_narrow, is_users, mapped
 
 
@@ -153,6 +154,7 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 
 def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str, enforces_meta: bool = True) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
+    calls = _replay.settled(calls)
     versions = versions_behind(calls)
     if are_on_cluster([call[0] for call in calls]):
         made = from_futures(func, calls, meta, label, versions, enforces_meta)
@@ -231,7 +233,7 @@ class Overlapping(Collection):
         examples = [as_for_user(part, one) for one in lazies for part in (one._example(), *[one._example().iloc[:0]] * 2)]
         mapping.guess = _replay.new_guess(mapping.name, warns=True)
         meta = call(*examples) if (meta := corrected(mapping.guess)) is None else meta
-        return mapping.run_by(Typed(mapping.call, meta), meta)
+        return mapping.run_by(Typed(once(mapping.call, mapping.nslots), meta), meta)
 
 
 def map_overlap(func: Callable, df: Any, before: Any, after: Any, *args: Any, meta: Any = None, enforce_metadata: bool = True,
@@ -313,12 +315,12 @@ def neighbours(rows: Any, width: Any, sign: int) -> Any:
 
 
 def with_neighbours(function: Callable, rows: Any, before: Any, after: Any, meta: Any, build: Any, around: Any = None,
-                    others: Sequence[Any] = ()) -> Any:
+                    others: Sequence[Any] = (), calls_user: bool = False) -> Any:
     """function(partition, rows before it, rows behind it) of every partition. `build` is dk_map_rows if the result has the
     same rows. `around`: the rows with the labels that tell what is before and behind; None: their own. Behind these come the same
     three of each of the `others`."""
     mapping = overlapping(function, rows, before, after, build, around, others)
-    return mapping.run_by(Typed(mapping.call, meta), meta)
+    return mapping.run_by(Typed(once(mapping.call, mapping.nslots) if calls_user else mapping.call, meta), meta)
 
 
 def overlapping(function: Callable, rows: Any, before: Any, after: Any, build: Any, around: Any = None,

@@ -30,8 +30,9 @@ from ._guesses import corrected, has_several_zones
 from ._lookups import REPEATED_INDEX, aligned_lookup, lookup_keys
 from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._methods import Method
+from ._once import once
 from ._untyped_results import sample_of
-from ._user_meta import Mapping, is_narrow, mapped
+from ._user_meta import Mapping, is_narrow, mapped, mark_as_weak
 
 UNALIGNABLE = ("Unalignable boolean Series provided as indexer (index of the boolean Series and of the indexed object do not "
                "match)")
@@ -79,7 +80,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
         call.received = received
         meta = meta.iloc[:2].set_axis(example_index(rows._frame)[:len(meta)])
         mapping = Mapping(rows, call, _tasks.register(function), build, given)
-        return mapped(mapping, meta, is_narrow(meta, rows), finish=first._of_values)
+        return first._of_values(mapped(mapping, meta, is_narrow(meta, rows)))
     calls_user = hasattr(function, "runs_user_code")
     is_open = meta is None or function is pd.to_datetime or function is pd.to_timedelta  # objects may have any unit
     is_guess = calls_user or isinstance(function, Method) or is_open and any(map(_carried.is_objects, rows._types()))
@@ -89,13 +90,17 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, **kwargs: Any) -> 
     if correction is not None:
         meta = correction.set_axis(index_of_example(rows, for_user)) if build is _abi.dk_map_rows else correction
     elif meta is None:
-        meta = made_of_examples(call, as_for_user(rows._example(), rows) if for_user else rows._example(), [rows, *given])
+        example = as_for_user(rows._example(), rows) if for_user else rows._example()
+        meta = made_of_examples(call, example, [rows, *given], is_pure=not calls_user)
     elif getattr(function, "keeps_rows", True) or meta.index.nlevels <= _abi.dk_frame_index_nlevels(rows._frame):
         meta = meta.iloc[:2].set_axis(index_of_example(rows, for_user)[:len(meta)])
     call.received = received
+    call = once(call, 1 + len(given)) if calls_user else call
     call = _tasks.Call(Typed(call, meta, only_missing=calls_user), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made_types = getattr(function, "made_types", None) if correction is None else None
     made = rows._mapped(call, _tasks.register(function), meta, build, given, made_types, behind_object, guess=guess)
+    if calls_user and may_mislead(meta) and is_near(rows):
+        mark_as_weak(guess, made)
     made = with_new_gaps(made) if getattr(function, "adds_gaps", False) else made
     if len(lazies) > 1 and made.ndim == 2:
         made = with_marks_of(made, first)
@@ -110,9 +115,9 @@ def index_of_example(rows: Any, for_user: bool) -> Any:
     return restore.labels(index) if restore and restore.levels else index
 
 
-def made_of_examples(call: _tasks.Call, example: Any, lazies: list[Any]) -> Any:
+def made_of_examples(call: _tasks.Call, example: Any, lazies: list[Any], is_pure: bool = True) -> Any:
     """What the call gives for made-up rows. If that depends on the values, as with functions of the user's, the first real ones
-    decide where made-up ones fail or mislead.   Errors: those of the function."""
+    decide where made-up ones fail, or mislead a call that `is_pure`.   Errors: those of the function."""
     may_ask = len(lazies) == 1 and depends_on_values(call)
     try:
         made = call.run([example, *(one._example() for one in lazies[1:])])
@@ -123,7 +128,7 @@ def made_of_examples(call: _tasks.Call, example: Any, lazies: list[Any]) -> Any:
         if not may_ask:
             raise
         return with_zones_as_objects(call.run(first_rows(lazies)))
-    return with_zones_as_objects(or_of_real_rows(made, lambda rows: call.run([rows]), lazies[0])) if may_ask else made
+    return with_zones_as_objects(or_of_real_rows(made, lambda rows: call.run([rows]), lazies[0], is_pure)) if may_ask else made
 
 
 def with_zones_as_objects(made: Any) -> Any:
@@ -133,12 +138,17 @@ def with_zones_as_objects(made: Any) -> Any:
     return by_column(lambda column: column.map(lambda value: [value]) if has_several_zones(column) else column, made)
 
 
-def or_of_real_rows(made: Any, function: Callable, rows: Any) -> Any:
+def may_mislead(made: Any) -> bool:
+    """Whether real rows often give another type than this result of made-up ones."""
+    return isinstance(made, pd.Series) and bool(made.dtype.kind in "iO" or made.isna().all())
+
+
+def or_of_real_rows(made: Any, function: Callable, rows: Any, is_pure: bool = True) -> Any:
     """What a function made of made-up rows, or of the first real ones of `rows`, if these tell more and are at hand."""
     if isinstance(made, pd.Series) and made.dtype.kind == "c":  # no column is complex: such results widen floats to objects
         return made.abs()
     is_nothing = isinstance(made, pd.Series) and made.isna().all()
-    if isinstance(made, pd.Series) and (made.dtype.kind in "iO" or is_nothing) and is_near(rows):
+    if is_pure and may_mislead(made) and is_near(rows):
         with contextlib.suppress(Exception):  # which come again with the results
             found = function(*first_rows([rows], 100))
             if made.dtype.kind == "i" and pd.api.types.infer_dtype(found) == "integer":

@@ -80,7 +80,7 @@ def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: An
             whole = _tasks.Call(without_index, (on_partition(checked), wanted == "date", _tasks.Slot(0)), {}, True)
             columns = [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
                        for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
-            values = called_where(values, mask, whole, *columns)
+            values = called_where(values, mask, whole, *columns, guess=guess)
         return with_types(values, types_of(meta)).rename(meta.name)
 
 

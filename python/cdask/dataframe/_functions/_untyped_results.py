@@ -2,20 +2,17 @@
 from __future__ import annotations
 
 import binascii
-import os
 import pickle
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from ... import _tasks
 from ..._conversion._labels import level_values
 from ..._serializing import _pickling
-from ..._support._pandas_versions import IS_PANDAS_2, STR
-from .._calls._arguments import refuse_lazy
+from ..._support._pandas_versions import IS_PANDAS_2
 from .._support._typed import typed
-from ._fitting import as_rows, columns_of, is_convertible, is_unknown
+from ._fitting import columns_of, is_unknown
 
 
 def pickled(result: Any) -> str:
@@ -46,39 +43,6 @@ def with_types_of_others(results: list[Any]) -> list[Any]:
             for one, types in zip(results, wanted, strict=True)]
 
 
-def unpickled(cells: pd.Series) -> Any:
-    """The results in `cells`, under each other."""
-    return concatenated(list(map(loaded, cells)))
-
-
-class ResultStore:
-    """Turns results into strings and back. Those that are made in this process stay here, and their string is a key. Others are
-    pickled, as all are unless `holds`."""
-
-    def __init__(self, holds: bool = False) -> None:
-        self.pid = os.getpid() if holds else None
-        self.results: dict[str, Any] = {}
-
-    def __reduce__(self) -> tuple:
-        return ResultStore, ()
-
-    def put(self, result: Any) -> str:
-        if self.pid != os.getpid():
-            return pickled(result)
-        own = result.copy(deep=IS_PANDAS_2)  # the function may return one object again and again
-        self.results[key := f"#{id(own)}"] = own
-        return key
-
-    def get(self, cells: pd.Series, empty: Any = None) -> Any:
-        """The result in the only cell. `empty` replaces a result without rows that has other columns."""
-        result = self.results[cells.iloc[0]] if cells.iloc[0].startswith("#") else unpickled(cells)
-        if empty is not None and empty.ndim > result.ndim and len(result) == 1 and result.iloc[0] is None:
-            return empty  # of a function that is called for its effects
-        if empty is None or len(result):
-            return result
-        return result if result.ndim == empty.ndim and (result.ndim == 1 or result.columns.equals(empty.columns)) else empty
-
-
 def first_positions(column: pd.Series) -> list[int]:
     """Of the first value, and in an object column of the first value of each class."""
     if column.dtype != object and (column.empty or column.iloc[:1].notna().all()):
@@ -93,20 +57,3 @@ def sample_of(result: Any) -> Any:
     """A few rows that show the types."""
     positions = {0} if len(result) else set()
     return result.iloc[sorted(positions.union(*map(first_positions, columns_of(result))))]
-
-
-class Untyped:
-    """Runs a call. Its result, whatever its types, becomes one row of strings: a pickled sample, and all of it in `store`."""
-
-    def __init__(self, call: _tasks.Call, store: ResultStore, is_strict: bool = False) -> None:
-        """`is_strict`: the types are settled. So an array or another table is an error, and no sample is needed."""
-        self.call, self.store, self.is_strict = call, store, is_strict
-
-    def __call__(self, *parts: Any) -> pd.DataFrame:
-        result = self.call.run(list(parts))
-        refuse_lazy(result, "the function's result")
-        if self.is_strict and not is_convertible(result):
-            raise TypeError(f"a function for partitions must return a DataFrame, Series or scalar, not {type(result).__name__}")
-        result = as_rows(result)
-        sample = "" if self.is_strict else pickled(sample_of(result))
-        return pd.DataFrame({"sample": [sample], "result": [self.store.put(result)]}, dtype=STR)

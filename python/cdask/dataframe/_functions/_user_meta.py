@@ -1,39 +1,41 @@
 """Maps a user's function that comes with `meta`. The function gets each real partition once, and no other rows.
 
 An expression needs exact types, but `meta` may leave some open: `object` means strings or any objects, narrow numbers often stand
-for wide ones, and names and dtypes alone say nothing of the index. Then the schema is deferred (_deferred_schema.py). compute()
-runs the function everywhere and takes the types from the results. What does not depend on the open types needs none of them. Any
-other operation computes the first partition for the types, and keeps it.
+for wide ones, and names and dtypes alone say nothing of the index. Then the guess is strings, the narrow numbers and the
+index of the input, and the first result that differs replaces it.
 """
 from __future__ import annotations
 
-import ctypes
 import dataclasses
 import functools
 import inspect
-import itertools
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from ... import _abi, _compute, _tasks, config
-from ..._binding._warnings import advise
+from ... import _abi, _tasks
 from ..._computing import _replay
-from ..._conversion import _arrow, _carried
-from .._calls._from_memory import from_pandas
+from ..._conversion import _arrow, _labels, _logical
 from .._calls._gaps import for_function, narrow_with_gaps
-from .._support._shared_work import shares_python_tasks
 from .._support._typed import nullable
-from .._types._arrow_backed import with_marks_of
-from .._types._nullable import wide_types_of
-from ._deferred_schema import Calls, Plan, deferred
-from ._first_rows import AfterFirstRows, RowsAndResults, first_rows_of, with_positions
-from ._fitting import Fitted, are_convertible, columns_of, fitted, in_order_of, is_numeric, is_unknown, numpy_dtype
-from ._guesses import corrected
-from ._meta import as_described, as_meta, example_index, example_of_schema, has_index, is_scalar_meta
-from ._untyped_results import ResultStore, Untyped, concatenated, loaded, sample_of, unpickled
+from ._fitting import Fitted, are_convertible, as_rows, columns_of, fitted, in_order_of, is_numeric, is_unknown, numpy_dtype
+from ._guesses import (
+    Correction,
+    any_objects,
+    as_argument,
+    corrected,
+    dtypes_of,
+    example_of_column,
+    family_of_example,
+    labels_of,
+    rows_like,
+    two_of,
+)
+from ._meta import as_described, example_index, has_index, is_scalar_meta
+from ._once import once
+from ._untyped_results import sample_of
 
 LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
 
@@ -71,18 +73,76 @@ def is_narrow(meta: Any, rows: Any = None) -> bool:
                and of not in known for column in columns_of(meta))
 
 
-class Numbered(Fitted):
-    """Runs a call, converts its result to the dtypes of `meta`, and drops its index."""
+def type_in(values: Any) -> Any:
+    """What decides the library's type for a Series or Index of an example."""
+    if values.dtype == "category":
+        return "category", values.dtype.ordered, str(values.dtype.categories.dtype), len(values.dtype.categories) > 0
+    if values.dtype == object:
+        return "str" if family_of_example(values) == "string" else pd.api.types.infer_dtype(values)
+    is_wide = values.dtype.kind == "M" and _logical.wide_type_of(pd.Series(values)) is not None
+    return f"wide {values.dtype}" if is_wide else str(values.dtype)
 
-    drops_index = True
+
+def schema_of(example: Any, has_own_index: bool) -> list[Any]:
+    levels = _labels.level_values(example.index) if has_own_index else []
+    types = [type_in(example if example.ndim == 1 else example.iloc[:, i])
+             if of.kind == "M" or str(of) in ("object", "category") else str(of) for i, of in enumerate(dtypes_of(example))]
+    labels = [example.name] if example.ndim == 1 else example.columns
+    return [example.ndim, *map(repr, labels), *types, *((repr(one.name), type_in(one)) for one in levels)]
+
+
+def has_results(guess: _replay.Guess) -> bool:
+    """Whether real results have corrected it."""
+    return guess.correction is not None and len(guess.correction.example) > 0
+
+
+class Completing:
+    """Runs a call whose `meta` leaves types open. complete(sample) gives the example for a result, which has to be like `meta`.
+    After a correction, Checked alone widens the types."""
+
+    def __init__(self, call: _tasks.Call, guess: _replay.Guess, meta: Any, complete: Callable, build: Any,
+                 enforces_meta: bool = True) -> None:
+        self.call, self.key, self.meta, self.complete = call, None if has_results(guess) else guess.key, meta, complete
+        self.has_own_index, self.enforces_meta = build is not _abi.dk_map_rows, enforces_meta
+        self.schema = schema_of(meta, self.has_own_index)
 
     def __call__(self, *parts: Any) -> Any:
-        made = super().__call__(*parts)
-        return made.reset_index(drop=True) if isinstance(made, (pd.DataFrame, pd.Series)) else made
+        made, meta = self.call.run(list(parts)), self.meta
+        if made is None and meta.ndim == 2 or not len(made := as_rows(made)) or self.key is None:
+            return made
+        if schema_of(made, self.has_own_index) == self.schema:
+            return made
+        if schema_of(example := self.complete(sample_of(made)), self.has_own_index) == self.schema:
+            return made
+        has_shape = example.ndim == meta.ndim and set(labels_of(example)) == set(labels_of(meta))
+        is_news = self.enforces_meta and not has_shape and example.ndim == meta.ndim
+        misfit = _replay.Misfit(
+            f"the function returned the columns {labels_of(made)}, and meta has {labels_of(meta)}: correct meta" if is_news else
+            f"the function returned types that meta leaves open: pass meta={as_argument(example)} as an example with its index")
+        misfit.key, misfit.is_news, misfit.correction = self.key, is_news, Correction(example)
+        if has_shape and any(map(is_unknown, columns_of(meta))):  # other partitions may have strings
+            columns = [any_objects() if is_unknown(declared) else two_of(real)
+                       for real, declared in zip(columns_of(example), columns_of(meta), strict=True)]
+            levels = list(map(two_of, _labels.level_values(example.index)))
+            misfit.fallback = Correction(rows_like(example, columns, levels, list(example.index.names)))
+        raise misfit
 
 
-def second_argument(_: Any, result: Any) -> Any:
-    return result
+def mark_as_weak(guess: _replay.Guess | None, rows: Any) -> None:
+    """For the guess of the types of `rows`, if no result has shown them. A look at a write's result would write."""
+    is_shown = guess and has_results(guess) and not any(map(is_unknown, columns_of(corrected(guess))))
+    if guess and not is_shown and not _replay.commits(rows):
+        guess.look = functools.partial(look_at, rows.partitions[:LOOKED_AT_MAX])
+
+
+def look_at(rows: Any) -> None:
+    """Computes partitions until each column has had a value."""
+    is_seen: Any = False
+    for part in rows.partitions:
+        found = part.compute()
+        is_seen |= np.array([one.dtype.kind != "O" or one.notna().any() for one in columns_of(found)], bool)
+        if len(found) and is_seen.all():
+            return
 
 
 @dataclasses.dataclass
@@ -95,35 +155,26 @@ class Mapping:
     build: Any = _abi.dk_map_partitions
     given: Sequence[Any] = ()
     wide_types: dict[Any, Any] | None = None
-    source: Any = None  # the rows whose types say what the values of `meta` stand for; None: `rows`
     guess: _replay.Guess | None = None
     enforces_meta: bool = True  # False: computed results keep their own name or column order
     widened: Collection[Any] = ()  # the narrow dtypes with gaps that are int64 in `rows`
 
+    @property
+    def nslots(self) -> int:
+        return 1 + len(self.given) + (self.build is _abi.dk_map_numbered_partitions)
+
+    def call_of(self, runner: Callable) -> _tasks.Call:
+        return _tasks.Call(runner, tuple(map(_tasks.Slot, range(self.nslots))), {}, True)
+
     def run_by(self, runner: Callable, meta: Any) -> Any:
-        count = 1 + len(self.given) + (self.build is _abi.dk_map_numbered_partitions)
-        call = _tasks.Call(runner, tuple(map(_tasks.Slot, range(count))), {}, True)
-        types = None if self.source is None else self.source._types_made(as_meta(meta))
-        return self.rows._mapped(call, self.name, meta, self.build, self.given, types, wide_types=self.wide_types,
+        return self.rows._mapped(self.call_of(runner), self.name, meta, self.build, self.given, wide_types=self.wide_types,
                                  guess=self.guess)
 
-    def typed(self, meta: Any) -> Any:
-        return self.run_by(Fitted(self.call, meta, self.widened), meta)
-
-    def with_results(self, rows: Any, function: Callable, *args: Any) -> Mapping:
-        """mapping_of() for a function that hands on what this one has computed. It gets the same types."""
-        own = wide_types_of(self.rows)
-        if self.rows.ndim == 1 and _carried.is_any(own.get(None)) and not _carried.is_any(self.rows._index_type):
-            del own[None]  # the objects of a Series without a name are not those of an index without one
-        wide_types = own | (self.wide_types or {})
-        return dataclasses.replace(mapping_of(rows, function, *args), wide_types=wide_types, source=self.rows, guess=self.guess,
-                                   widened=self.widened)
-
-    def untyped(self, store: ResultStore, is_strict: bool = False) -> Any:
-        """A row of strings for the result of each partition."""
-        build = _abi.dk_map_partitions if self.build is _abi.dk_map_rows else self.build
-        meta = as_described({"sample": str, "result": str})
-        return dataclasses.replace(self, build=build, guess=None).run_by(Untyped(self.call, store, is_strict), meta)
+    def typed(self, meta: Any, complete: Callable | None = None, undeclared: Collection[Any] = ()) -> Any:
+        call = once(self.call, self.nslots)
+        if complete and self.guess:
+            call = self.call_of(Completing(call, self.guess, meta, complete, self.build, self.enforces_meta))
+        return self.run_by(Fitted(call, meta, self.widened, undeclared), meta)
 
 
 def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
@@ -132,47 +183,23 @@ def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
     return Mapping(rows, call, _tasks.register(function), wide_types=wide_types_known_to(function))
 
 
-def mapped(mapping: Mapping, meta: Any, is_open: bool = False, keeps_all: bool = False,
-           finish: Callable[[Any], Any] = lambda rows: rows, has_values: bool = False) -> Any:
-    """finish() of the mapped rows. `is_open`: `meta` does not settle the types, even without object columns. `keeps_all`: one
-    partition costs about as much as all, as after a shuffle, so all are computed if one is needed. `has_values`: only the index
-    is open."""
+def mapped(mapping: Mapping, meta: Any, is_open: bool = False, complete: Callable | None = None) -> Any:
+    """`is_open`: `meta` does not settle the types, even without object columns. complete(meta, sample) then does."""
     guess = _replay.new_guess(mapping.name, warns=True)
-    mapping = dataclasses.replace(mapping, rows=for_function(mapping.rows), guess=guess, widened=narrow_with_gaps(mapping.rows))
-    correction = guess and guess.correction
-    if correction:
-        meta = expected_by(mapping.call.function, corrected(guess))
-    is_settled = correction and correction.has_index or not is_open and not any(map(is_unknown, columns_of(meta)))
-    complete = functools.partial(with_index_of if has_values else completed, meta)
-    of_results = (meta if is_settled else complete) if mapping.enforces_meta else functools.partial(with_real_labels, meta)
-
-    def from_all(options: dict[str, Any]) -> Any:
-        return finish(with_marks_of(from_all_results(mapping, of_results, options, False), mapping.rows))
-
-    if is_settled:
-        made = finish(mapping.typed(meta))
-        if not keeps_all:
-            made._handle.alone = functools.partial(computed_alone, from_all, looks_of(made))
-        return made
-
-    def from_first(options: dict[str, Any] | None) -> Any:
-        if any(map(_replay.has_effects, (mapping.rows, *mapping.given))):  # a look at the first rows would write, too
-            return from_all(options or {})
-        needs_all = keeps_all or shares_python_tasks(mapping.untyped(ResultStore()), count_at_once(options))
-        rest = mapping
-        if not needs_all and options is None and mapping.build is _abi.dk_map_rows and not mapping.given:
-            rest, sample = after_first_rows(mapping)
-            if len(sample) and not any(map(is_unknown, columns_of(sample))):
-                return finish(with_marks_of(rest.typed(complete(sample)), mapping.rows))
-        made = (from_all_results(mapping, complete, options or {}, True) if needs_all
-                else from_first_results(rest, complete, has_values, options))
-        made = with_marks_of(made, mapping.rows)
-        return finish(beside(mapping.rows, made, mapping.name) if mapping.build is _abi.dk_map_rows else made)
-
-    numbered = meta.reset_index(drop=True)
-    draft = (mapping.run_by(Numbered(mapping.call, numbered, mapping.widened), numbered) if has_values
-             else finish(mapping.typed(meta)))
-    return deferred(Plan(Calls(from_first, from_all, has_values), draft))
+    own = dataclasses.replace(mapping, rows=for_function(mapping.rows), guess=guess, widened=narrow_with_gaps(mapping.rows))
+    undeclared = [label for label, column in zip(labels_of(meta), columns_of(meta), strict=True) if is_unknown(column)]
+    is_open = is_open or bool(undeclared)
+    example = meta if corrected(guess) is None else expected_by(mapping.call.function, corrected(guess))
+    made = own.typed(example, functools.partial(complete or completed, meta) if is_open else None, undeclared)
+    if guess and is_open:
+        guess.is_open = complete is not with_index_of
+        mark_as_weak(guess, made)
+        if not guess.correction and meta.ndim == 1 and is_unknown(meta):  # for operations that refuse strings
+            guess.fallback = Correction(meta.iloc[:0].astype("int64"))
+    if not mapping.enforces_meta:
+        made._handle.alone = functools.partial(computed_alone, dataclasses.replace(mapping, rows=_replay.snapshot(mapping.rows)),
+                                               meta, looks_of(made))
+    return made
 
 
 def looks_of(rows: Any) -> list[Any]:
@@ -180,9 +207,9 @@ def looks_of(rows: Any) -> list[Any]:
     return [type(rows), *(value for name, value in _replay.state_of(rows).items() if name != "_handle")]
 
 
-def computed_alone(from_all: Callable[[dict[str, Any]], Any], looks: list[Any], rows: Any, options: dict[str, Any]) -> Any:
-    """The expression for computing only a function's results. A second run of the function is never needed for these."""
-    return from_all(options) if list(map(id, looks_of(rows))) == list(map(id, looks)) else rows
+def computed_alone(mapping: Mapping, meta: Any, looks: list[Any], rows: Any) -> Any:
+    """The expression for computing only a function's results, which keep their own labels."""
+    return mapped(mapping, meta, True, with_real_labels) if list(map(id, looks_of(rows))) == list(map(id, looks)) else rows
 
 
 def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
@@ -198,86 +225,7 @@ def mapped_partitions(mapping: Mapping, meta: Any) -> Any:
     described = described if is_scalar_meta(meta) else described.iloc[:0].reindex(index)
     has_objects = any(column.dtype == object for column in columns_of(described))
     is_settled = has_integers and not is_narrow(described, mapping.rows) and not has_objects
-    return mapped(mapping, described, is_open=True, has_values=is_settled)
-
-
-def from_all_results(mapping: Mapping, complete: Any, options: dict[str, Any], persists: bool) -> Any:
-    """Unless it `persists`, the expression serves one computation. Results that do not fit are converted again, and not computed
-    again: the function may have effects. `complete` gives the example for the real results, or is the example."""
-    store = ResultStore(config.get("memory_budget", None) is None)  # tables can spill, and the store cannot
-    kept = mapping.untyped(store, not callable(complete)).persist(**options)
-    meta = complete(unpickled(kept["sample"].compute(**options))) if callable(complete) else complete
-    while True:
-        try:
-            rows = mapping.with_results(kept["result"], functools.partial(store.get, empty=meta.iloc[:0])).typed(meta)
-            rows = rows.persist(**options)
-            if _compute.futures_behind([rows]):  # which fail only when they are used
-                rows.index.size.compute(**options)
-            break
-        except _replay.Misfit as misfit:
-            if mapping.guess is None or not mapping.guess.correct(misfit):
-                raise
-            meta = corrected(mapping.guess)
-            advise(misfit.args[0])
-    store.results.clear()
-    return in_place_of(mapping.typed(meta), [rows]) if persists else rows
-
-
-def count_at_once(options: dict[str, Any] | None) -> int:
-    """How many partitions to compute first. If all are about to be computed, one for each thread: none stays idle then."""
-    chosen = None if options is None else _compute.Options(**options)
-    if chosen is None or not chosen.is_threads or chosen.name is None and _compute.has_default_client():
-        return 1
-    return chosen.filled.run.num_workers or _abi.dk_cpu_count()
-
-
-def first_results(mapping: Mapping, options: dict[str, Any] | None, results: list[Any]) -> Iterator[Any]:
-    """Yields a sample of each partition, from the first on. `results` gets those of all that have been computed."""
-    store, count = ResultStore(True), count_at_once(options)
-    untyped = mapping.untyped(store)
-    for start in range(0, untyped.npartitions, count):
-        cells = untyped.partitions[start:start + count].compute(**options or {})
-        rows = [cells.iloc[i:i + 1] for i in range(len(cells))]
-        results += [store.get(row["result"]) for row in rows]
-        yield from (unpickled(row["sample"]) for row in rows)
-
-
-def after_first_rows(mapping: Mapping) -> tuple[Mapping, Any]:
-    """Calls a row-wise function for a few rows. Returns the mapping that has their results, and a sample of these."""
-    some = dataclasses.replace(mapping, rows=first_rows_of(mapping.rows), build=_abi.dk_map_partitions, guess=None)
-    first, known = loaded(some.run_by(RowsAndResults(mapping.call), as_described(str)).compute().iloc[0])
-    call = _tasks.Call(AfterFirstRows(mapping.call, mapping.rows, first, known), (_tasks.Slot(0),), {}, True)
-    rest = dataclasses.replace(mapping, rows=with_positions(mapping.rows), call=call, source=mapping.rows, widened=())
-    return rest, sample_of(known)
-
-
-def from_first_results(mapping: Mapping, complete: Callable[[Any], Any], has_values: bool, options: dict[str, Any] | None) -> Any:
-    kept: list[Any] = []
-    samples = itertools.islice(first_results(mapping, options, kept), LOOKED_AT_MAX)
-    for sample in itertools.accumulate(samples, lambda before, one: concatenated([before, one])):
-        if len(sample) and (has_values or not any(map(is_unknown, columns_of(sample)))):
-            break
-    meta, one_row = complete(sample), from_pandas(pd.Series([0]), npartitions=1)
-    parts = [mapping.with_results(one_row, second_argument, result).typed(meta) for result in kept]
-    return in_place_of(mapping.typed(meta), parts)
-
-
-def in_place_of(rows: Any, parts: list[Any]) -> Any:
-    """`rows`, with `parts` in place of their first partitions, which are then not computed. The expression still shows which
-    files the rows come from, so that writers can look at that."""
-    count = sum(one.npartitions for one in parts)
-    is_all = count == rows.npartitions
-    parts = [*parts, rows if is_all else rows.partitions[count:]]
-    frames = (_abi.dk_frame * len(parts))(*(one._frame for one in parts))  # concat() would compute rows to compare categories
-    made = type(rows)(_abi.dk_concat(frames, len(parts), ctypes.byref(_abi.dk_concat_options())))
-    return made.partitions[:count] if is_all else made
-
-
-def beside(rows: Any, made: Any, name: bytes) -> Any:
-    """`made`, which has a row for each of `rows`, as columns that can be assigned to them."""
-    received = {1: made._received} if made._received else None
-    call = _tasks.Call(second_argument, (_tasks.Slot(0), _tasks.Slot(1)), {}, True, received)
-    return Mapping(rows, call, name, _abi.dk_map_rows, [made]).typed(example_of_schema(made))
+    return mapped(mapping, described, True, with_index_of if is_settled else completed)
 
 
 def with_index_of(meta: Any, real: Any) -> Any:
@@ -298,20 +246,25 @@ def like_meta(columns: list[pd.Series], meta: Any) -> Any:
     return pd.concat(columns, axis=1, ignore_index=True).set_axis(meta.columns, axis=1)
 
 
-def completed(meta: Any, real: Any, warns: bool = True) -> Any:
+def completed(meta: Any, real: Any) -> Any:
     """An example with the names of `meta`, and with the index and the dtypes of the `real` results."""
     real = in_order_of(real, list(meta.columns)) if real.ndim == meta.ndim == 2 else real
     if real.ndim != meta.ndim or meta.ndim == 2 and not real.columns.equals(meta.columns):
-        if warns and len(real) and real.ndim == meta.ndim and not _replay.is_replaying():
-            advise(f"the function returned the columns {list(real.columns)}, and meta has {list(meta.columns)}: correct meta")
         return real if len(real) else meta
     columns = [as_declared(*pair) for pair in zip(columns_of(real), columns_of(meta), strict=True)]
     return like_meta(columns, meta) if columns else real
 
 
+def with_first_values(meta: Any, real: Any) -> Any:
+    """For a Series of dummy results that are all missing, and so show no type."""
+    if real.ndim != 1 or real.dtype == object or real.isna().all():
+        return meta
+    return example_of_column(real).rename(meta.name).set_axis(real.index[[0, -1]])
+
+
 def with_real_labels(meta: Any, real: Any) -> Any:
     """The same with the name or the column order of the `real` results."""
-    made = completed(meta, real, warns=False)
+    made = completed(meta, real)
     if made.ndim != real.ndim:
         return made
     return made.rename(real.name) if real.ndim == 1 else in_order_of(made, list(real.columns))

@@ -12,7 +12,7 @@ from ... import _tasks
 from ..._conversion import _labels
 from .._calls._native import as_declared
 from .._calls._same_rows import labelled
-from .._support._exact_results import with_exact_integers
+from .._support._exact_results import EXACT_IN_FLOAT, with_exact_integers
 from .._support._light_rows import ByFields, common_type
 from .._translation import _translate
 from .._translation._rows import fields_of
@@ -63,12 +63,14 @@ def type_of_rows(rows: Any) -> Any:
     return common
 
 
-def calling(method: Method, rows: Any, is_declared: bool, common: Any = None) -> Any:
+def calling(method: Method, rows: Any, is_declared: bool, common: Any = None, is_translated: bool = False) -> Any:
     """`common`: the type of whole rows, of which `rows` has only the fields that the function reads."""
     whole = [] if getattr(common, "kind", None) == "f" else integers_of(rows)
-    called: Any = WithIntegers(method, whole) if whole else copy.copy(method)
+    has_rows = rows.ndim == 2 and method.__name__ == "apply" and bool(whole) and not is_translated
+    is_numeric = has_rows and getattr(common_type(rows._types()) if common is None else common, "kind", "O") != "O"
+    called: Any = WithIntegers(method, whole, is_numeric) if whole else copy.copy(method)
     called.runs_user_code = is_declared
-    return called if common is None else ByFields(called, common)
+    return called if common is None else ByFields(called, common, is_translated)
 
 
 def for_python(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], is_declared: bool) -> tuple[Any, Any, tuple, dict]:
@@ -116,8 +118,8 @@ def natively(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], dec
     common = type_of_rows(rows)
     translation, fields = _translate.of_rows(column_of, labels, None if common.kind == "O" else common, function, further, named)
     some = labelled(list(map(column_of, fields)), fields)
-    call = _tasks.Call(calling(method, some, False, common), (slot, translation.function, translation.args), translation.kwargs,
-                       True)
+    call = _tasks.Call(calling(method, some, False, common, True), (slot, translation.function, translation.args),
+                       translation.kwargs, True)
     return translated(translation, some, call, name, declared)
 
 
@@ -129,9 +131,10 @@ def integers_of(rows: Any) -> list[str | None]:
 
 class WithIntegers:
     """Calls a function that looks at single values. Whole numbers stay whole where others of their partition are missing, and
-    a missing bool is None, which is false."""
+    a missing bool is None, which is false. Rows that `are_numeric` are floats then, as in pandas, unless that rounds."""
 
-    def __init__(self, function: Method, columns: list[str | None]) -> None:
+    def __init__(self, function: Method, columns: list[str | None], are_numeric: bool) -> None:
+        self.are_numeric = are_numeric
         self.function, self.columns, self.__name__ = function, columns, function.__name__
         self.needs_all, self.keeps_rows = function.needs_all, function.keeps_rows
 
@@ -141,6 +144,10 @@ class WithIntegers:
     def prepared(self, thing: Any) -> Any:
         if isinstance(thing, pd.Series):
             return self.whole(thing)
+        if self.are_numeric and any(column.hasnans for name, column in thing.items() if name in self.columns):
+            floats = thing.astype("float64")
+            if not any((column.abs() >= EXACT_IN_FLOAT).any() for name, column in floats.items() if name in self.columns):
+                return floats
         whole = {i: self.whole(column) if name in self.columns else column for i, (name, column) in enumerate(thing.items())}
         return pd.DataFrame(whole, thing.index).set_axis(thing.columns, axis=1)
 

@@ -136,7 +136,7 @@ def by_pandas(rows: SortedGroups, function: Called, window: dict[str, Any], exam
     given, call = numbered([rows.rows["number"], *shown, *rows.columns]), InGroups(rows, function, shown)
     before = pd.Timedelta(reach + 1, "ns")
     made = with_neighbours(Overlapped(call, (), {}), given, before, before if window.get("center") else 0, call(given._example()),
-                           _abi.dk_map_rows)
+                           _abi.dk_map_rows, calls_user=function.__name__ in ("apply", "agg"))
     levels = [column for column in rows.columns if on is not None and column.name == on == names[0]] or rows.levels
     made = indexed_by(made, [*rows.keys, *levels])
     if len(names) > len(levels):  # pairs of columns

@@ -11,6 +11,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._binding._ignored import TUNING
+from ..._computing import _replay
 from ..._conversion import _labels
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._same_rows import columns_of, side_by_side
@@ -18,6 +19,7 @@ from .._expression._index_levels import levels_of as levels
 from .._expression._kinds import new_frame, new_series
 from .._functions._gather import tell_of_gathering
 from .._functions._meta import as_described, example_of_schema, first_rows, tell_guess_of_groups, without_words
+from .._functions._once import called_once
 from .._functions._rowwise import or_of_real_rows
 from .._functions._user_meta import like_meta, mapped, mapping_of, placeholders
 from .._operations._logical_methods import with_any_precision
@@ -139,12 +141,18 @@ def for_apply(groups: Any, args: tuple, options: dict[str, Any]) -> tuple[Any, t
     return (groups, (func, *args[1:]), options) if args else (groups, args, {**options, "func": func})
 
 
+def has_function(thing: Any) -> bool:
+    items = thing.values() if isinstance(thing, dict) else thing if isinstance(thing, (list, tuple)) else ()
+    return callable(thing) or any(map(has_function, items))
+
+
 class ByGroup:
     """Calls a function with pandas' groups of a partition, which has the columns of `gathered()`."""
 
     def __init__(self, groups: Any, function: Called, nlevels: int) -> None:
         own = groups._own()
         self.function, self.nlevels, self.shows_user = function, nlevels, function.runs_user_code
+        self.site = _replay.new_site(*function.calls[-1][1]) if any(map(has_function, function.calls)) else None
         self.key_names = [key.name for key in groups._keys]
         self.index_names = [level.name for level in levels_of(groups._rows)]
         self.is_series, self.names = groups._is_series, own._names()
@@ -220,10 +228,12 @@ class ByGroup:
             return self.empty  # no row has a key
         if self.empty is not None and self.method == "transform" and not grouped.size().sum():
             return self.in_rows(self.empty.reset_index(drop=True).reindex(range(len(partition))), partition)
-        if self.joins_results:
-            made = transformed(grouped, *self.function.calls[0][1], **self.function.calls[0][2])
+        if self.partials:
+            made = self.partials.combined(grouped, partition)
         else:
-            made = self.partials.combined(grouped, partition) if self.partials else self.function(grouped)
+            _, args, options = self.function.calls[0]
+            made = called_once(self.site, [partition], lambda: transformed(grouped, *args, **options) if self.joins_results
+                               else self.function(grouped))
         if made is None:
             return self.empty
         if self.method == "resample" and self.shows_user and made.index.nlevels == nkeys and has_bins_as_columns(made):
@@ -385,7 +395,7 @@ def example_of(call: ByGroup, example: pd.DataFrame, groups: Any) -> Any:
             key = example["0"].iloc[0]  # which is the name of a group, and so of the level that value_counts() makes of it
             first, *others = made.index.names
             made = made.rename_axis([first, *(None if is_same_label(name, key) else name for name in others)])
-        return or_of_real_rows(made, call, together(groups)[0]) if call.function.runs_user_code else made
+        return or_of_real_rows(made, call, together(groups)[0], is_pure=False) if call.function.runs_user_code else made
     except Exception:
         return call(*first_rows([together(groups)[0]], 100))
 
@@ -461,7 +471,7 @@ def called_with(groups: Any, function: Called, rows: DataFrame, nlevels: int, me
     if meta is not None and function.runs_user_code:
         call.empty, call.is_declared = declared_example(call, rows, groups, meta), True
         is_settled = call.method in SOME_ROWS or call.method in ONE_A_ROW and all(call.empty.dtypes == "float64")
-        return mapped(mapping_of(inputs(), call), call.empty, not is_settled, keeps_all=True, finish=finish)
+        return finish(mapped(mapping_of(inputs(), call), call.empty, not is_settled))
     example = with_real_categories(rows._example(), together(groups)[0], only_ordered=True)
     made = example_of(call, as_for_user(example, rows) if call.shows_user else example, groups)
     call.empty = without_words(made)

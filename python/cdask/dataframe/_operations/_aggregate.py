@@ -13,7 +13,7 @@ from .._expression._kinds import ScalarBase, new_collection
 from .._functions import _fitting
 from .._functions._gather import gathered, with_all_rows
 from .._functions._meta import as_described, is_scalar_meta
-from .._functions._untyped_results import ResultStore, concatenated, loaded
+from .._functions._untyped_results import concatenated, loaded, pickled
 from .._functions._user_meta import is_narrow, mapped, mapping_of
 from ._reduced import one_row, reduced, rows_of
 
@@ -178,7 +178,11 @@ class Aggregating(Collection):
 
 def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
     """The results of `chunk` in one partition. `meta` does not describe them, so they travel as pickles."""
-    return mapping_of(rows, as_rows, chunk, options).untyped(ResultStore())["result"].repartition(npartitions=1)
+    return mapping_of(rows, pickled_chunk, chunk, options).typed(as_described(str)).repartition(npartitions=1)
+
+
+def pickled_chunk(part: Any, chunk: Callable, options: dict[str, Any]) -> pd.Series:
+    return pd.Series([pickled(_fitting.as_rows(as_rows(part, chunk, options)))])
 
 
 def reduced_with_meta(chunks: Any, meta: Any, *how: Any) -> Any:

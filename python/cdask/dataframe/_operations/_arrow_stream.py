@@ -72,19 +72,13 @@ def has_objects(rows: Any) -> bool:
 def has_guessed_types(rows: Any) -> bool:
     """Whether a function without `meta` comes before. A partition may then correct its types, which a stream cannot follow."""
     origin = _replay.origin_of(rows)
-    steps, seen = [origin.step] if origin else [], set()
-    while steps:
-        step = steps.pop()
-        if step.guesses and (not step.arguments or step.arguments[1].get("meta") is None):
-            return True
-        seen.add(step)
-        steps += {one.origin.step for one in step.inputs if one.origin} - seen
-    return False
+    return origin is not None and any(step.guesses and (not step.arguments or step.arguments[1].get("meta") is None)
+                                      for step in _replay.steps_up_to(origin.step))
 
 
 def pandas_batches(rows: Any) -> Iterator[Any]:
     """The rows as pandas objects, of one computation: separate ones would repeat a shuffle, perhaps with other rows."""
-    rows = rows.persist() if has_guessed_types(rows) else rows
+    rows = rows.persist() if has_guessed_types(rows) else _replay.settled(rows)
     is_unnamed = [level.name for level in levels_of(rows)] == [None]
     stream = Stream(rows.rename_axis(KEPT_INDEX) if is_unnamed else rows)
     while (batch := stream.next_native_batch()) is not None:
@@ -94,7 +88,7 @@ def pandas_batches(rows: Any) -> Iterator[Any]:
 
 def stream_of(rows: Any, requested_schema: Any) -> Any:
     """The PyCapsule of Arrow's stream interface."""
-    if has_objects(rows) or has_guessed_types(rows) or not rows._names():
+    if has_guessed_types(rows) or has_objects(rows := _replay.settled(rows)) or not rows._names():
         return _arrow.without_row_numbers(rows.to_arrow(), len(rows._names())).__arrow_c_stream__(requested_schema)
     stream = Stream(rows)
     return pa.RecordBatchReader.from_batches(stream.schema(), stream).__arrow_c_stream__(requested_schema)

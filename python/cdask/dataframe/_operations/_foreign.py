@@ -14,7 +14,6 @@ import pandas as pd
 
 from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._arguments import NO_ROWS, operand
-from .._functions._deferred_schema import resolved
 from .._functions._rowwise import rowwise
 from .._support._in_place import become
 from ._ufuncs import native_ufunc
@@ -93,7 +92,7 @@ def stored_in(target: Any, result: Any) -> Any:
         raise TypeError(f"out= is a {type(target).__name__}, and the result is a {type(result).__name__}")
     if result.ndim == 2 and len(result.columns) != len(target.columns):
         raise ValueError(f"out= has {len(target.columns)} columns, and the result has {len(result.columns)}")
-    become(resolved(target), resolved(result))
+    become(target, result)
     return target
 
 

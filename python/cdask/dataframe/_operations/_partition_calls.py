@@ -26,7 +26,17 @@ from .._functions._meta import (
     types_behind_object,
     with_index_of_result,
 )
-from .._functions._user_meta import Mapping, expected_by, is_users, mapped_partitions, shows_user, wide_types_known_to
+from .._functions._once import once
+from .._functions._user_meta import (
+    Completing,
+    Mapping,
+    expected_by,
+    is_users,
+    mapped_partitions,
+    shows_user,
+    wide_types_known_to,
+    with_first_values,
+)
 from .._support._typed import Typed
 from .._types._arrow_backed import with_marks_of
 from .._types._carried_labels import type_of_labels, with_index_mark_of, with_type_of_labels
@@ -51,8 +61,10 @@ def with_results(thing):
 class OnIndex:
     """Runs a call whose `meta` describes a Series. An array or Index with a value for each row gets the partition's index."""
 
-    def __init__(self, call):
-        self.call = call
+    site = None  # `call` has one
+
+    def __init__(self, call, nslots):
+        self.call, self.received = once(call, nslots), call.received
 
     def __call__(self, partition, *others):
         made = self.call.run([partition, *others])
@@ -60,7 +72,7 @@ class OnIndex:
         has_rows = is_column and not isinstance(made, pd.MultiIndex) and len(made) == len(partition)
         if not has_rows:
             return made
-        restore = (self.call.received or {}).get(0)
+        restore = (self.received or {}).get(0)
         return pd.Series(made, (restore(partition) if restore else partition).index)
 
 
@@ -89,8 +101,7 @@ class PartitionCalls(RowsBase):
             An example of what `func` returns, which may be empty. Default: it is inferred by calling `func` with two rows of
             dummy values. Names and dtypes are enough: ("x", "float64") describes a Series, and {"x": "float64"} a DataFrame. With
             `meta`, `func` is called once per real partition and never with dummy values. If `meta` leaves a type undetermined
-            (`object`, a narrow number, or the index), the first operation on the result computes and caches the first partition.
-            Row-wise operations, simple reductions and groupby aggregations do not trigger this.
+            (`object`, a narrow number, or the index), the results decide it.
         enforce_metadata : bool
             If False, ``compute()`` gives the name, the columns and the column order that `func` returns, without a warning.
             Further lazy operations still rely on `meta`.
@@ -113,13 +124,9 @@ class PartitionCalls(RowsBase):
         Notes
         -----
         The columns of each result are matched to `meta` by name, then reordered and cast to fit it, if that changes no value. If
-        a partition does not fit `meta` or the inferred types, the computation starts again with wider types and a warning. `func`
-        is then called twice for some partitions, unless `meta` is given and only its own result is computed. An empty partition
-        fits any types.
-
-        If `meta` leaves a type undetermined, ``compute()`` takes it from the results. An operation that needs the type earlier
-        persists all partitions, not just the first, after a ``groupby`` or if an earlier Python function would otherwise run
-        twice. ``set_index`` runs a separate computation, as in Dask, so it calls `func` too.
+        a partition does not fit `meta` or the inferred types, the computation starts again with wider types and a warning. It
+        reuses the results that `func` has returned, up to a sixteenth of the memory budget and 512 MiB. An empty partition fits
+        any types. ``set_index`` runs a separate computation, as in Dask, so it calls `func` too.
         """
         kwargs = keywords_for(func, "map_partitions", kwargs)
         warn_of_divisions("map_partitions", self, transform_divisions)
@@ -162,13 +169,15 @@ class PartitionCalls(RowsBase):
         build = _abi.dk_map_numbered_partitions if is_told else _abi.dk_map_partitions
         if is_given and is_users(func):
             if not isinstance(meta, pd.Index) and not is_scalar_meta(meta) and as_described(meta).ndim == 1:
-                call = _tasks.Call(OnIndex(call), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
+                call = _tasks.Call(OnIndex(call, len(lazies)), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
             mapping = Mapping(lazies[0], call, _tasks.register(func), build, given, enforces_meta=enforce_metadata)
             return mapped_partitions(mapping, meta)
         is_indexed = not is_given or has_index(meta)
         meta = as_described(meta) if is_given else as_meta(meta)
         if not is_indexed and str(getattr(func, "__module__", "")).startswith("pandas"):
             meta = with_index_of_result(meta, lazies, call)
+        if is_users(func) or any(callable(one) and not isinstance(one, type) and is_users(one) for one in (*args, *kwargs.values())):
+            call = once(call, len(lazies))
         call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
         return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found,
                                  marks_times=is_given or not for_user, wide_types=wide_types_known_to(func), guess=guess)
@@ -190,6 +199,9 @@ class PartitionCalls(RowsBase):
         is_users_call = bool(guess and guess.warns)
         widened = narrow_with_gaps(self) if is_users_call else ()
         source = for_function(self) if widened else self
+        if is_users_call and type(call.function) is Typed and meta.ndim == 1 and len(meta) and meta.isna().all():
+            completing = Completing(call, guess, meta.iloc[:2], functools.partial(with_first_values, meta.iloc[:2]), build)
+            call = _tasks.Call(completing, slots, {}, True)
         if guess:
             checked = Checked(call, guess, meta, types, build is not _abi.dk_map_rows, labels is None, widened)
             call = _tasks.Call(checked, slots, {}, True)
@@ -197,6 +209,8 @@ class PartitionCalls(RowsBase):
             call = _tasks.Call(Plain(call, carried, declared, labels), slots, {}, True)
             if _logical.name_of(self._index_type):  # also for functions that only pass the index on
                 call.received = {0: Restored({}, {0: self._index_type})}
+        if guess:
+            guess.check = id(call)
         table = _arrow.table(plain(meta, types, declared))
         values = (_abi.dk_value * (len(given) + 1))(*(_abi.dk_lazy(one._frame) for one in given), _values.object_value(call))
         try:

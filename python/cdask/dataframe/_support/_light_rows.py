@@ -35,7 +35,8 @@ class ByFields:
 
     __name__, keeps_rows, needs_all = "apply_to_fields", True, False
 
-    def __init__(self, method: Any, common: Any) -> None:
+    def __init__(self, method: Any, common: Any, is_translated: bool = False) -> None:
+        self.is_translated = is_translated
         self.method, self.common, self.runs_user_code = method, common, method.runs_user_code
 
     def __call__(self, rows: pd.DataFrame, func: Callable, args: tuple = (), **kwargs: Any) -> Any:
@@ -43,8 +44,11 @@ class ByFields:
             return pd.Series([], rows.index, dtype=object)
         prepared = getattr(self.method, "prepared", lambda same: same)(rows)
         are_objects = np.dtype(object) in (self.common, *prepared.dtypes)
-        columns = [column.to_numpy(object).tolist() if are_objects else column.to_numpy(self.common)
+        common = None if are_objects else np.result_type(self.common, *(of for of in prepared.dtypes if of.kind == "f"))
+        columns = [column.to_numpy(object).tolist() if are_objects else column.to_numpy(common)
                    for _, column in prepared.items()]
+        if are_objects and self.is_translated and self.common == np.int64:  # as in the rows that are computed natively
+            columns = [[np.int64(one) if type(one) is int else one for one in column] for column in columns]
         labels, call = list(rows.columns), functools.partial(func, **kwargs) if kwargs else func
         results = [call(Fields(zip(labels, values, strict=True)), *args) for values in zip(*columns, strict=True)]
         return of_results(results, rows.index, None, functools.partial(rows.iloc[:, :1].apply, axis=1))

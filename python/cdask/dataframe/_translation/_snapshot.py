@@ -68,13 +68,21 @@ def variable(function: Any, one: Instruction) -> Any:
         raise Untranslatable(f"{one.arg}, which is not defined") from None
 
 
+def items_of(container: Any) -> list[Any]:
+    return [*container, *(container.values() if type(container) is dict else ())]
+
+
 class Snapshot:
-    def __init__(self, labels: Container[Any] = ()) -> None:
+    def __init__(self, labels: Container[Any] = (), copies_containers: bool = True) -> None:
         """`labels` may be attributes of an argument."""
-        self.labels, self.nitems = labels, 0
+        self.labels, self.nitems, self.copies_containers = labels, 0, copies_containers
+        self.contents: list[tuple[Any, list[Any]]] = []  # the original containers, and their items
         self.copies: dict[int, Any] = {}
         self.codes: set[types.CodeType] = set()
         self.has_containers = False  # that an operator such as += would change
+
+    def has_changed(self) -> bool:
+        return any(list(map(id, items_of(thing))) != list(map(id, items)) for thing, items in self.contents)
 
     def of(self, thing: Any, name: str, depth: int = 0) -> Any:
         kind = type(thing)
@@ -88,6 +96,10 @@ class Snapshot:
 
     def copy(self, thing: Any, name: str, depth: int) -> Any:
         kind = type(thing)
+        if kind in (list, set, dict):
+            if not self.copies_containers:
+                return thing
+            self.contents.append((thing, items_of(thing) if len(thing) <= ITEMS_MAX else []))
         if kind in (tuple, frozenset, list, set, dict):
             self.nitems += len(thing)
             self.has_containers |= kind in (list, set, dict)

@@ -111,8 +111,10 @@ class Translation:
         return made
 
     def keep_copies(self) -> None:
-        """The variables that the function has now also hold if a corrected guess has the call made again."""
-        _replay.replace_arguments({key: copy for key, (_, copy) in self.snapshot.copies.items()})
+        """If the call is made again, the function's names stand for the same objects, which may have changed in place."""
+        pinned = Snapshot(self.snapshot.labels, copies_containers=False)
+        _replay.pin_arguments({key: pinned.of(thing, "") for key, (thing, _) in self.snapshot.copies.items() if callable(thing)},
+                              self.snapshot.has_changed)
 
     def has_unseen(self, *ops: str) -> bool:
         """Whether rows in doubt may reach such an instruction, which has not been translated."""

@@ -211,14 +211,15 @@ class Rolling:
         before, behind = reach, reach if self._options["center"] else 0
         rows, function = self._rows, Overlapped(call, (), {})
         build = _abi.dk_map_rows if has_same_rows else _abi.dk_map_partitions
+        calls_user = call.__name__ in ("apply", "agg")
         if self._times is None or not self._window.time:
-            return with_neighbours(function, rows, before, behind, call(rows._example()), build)
+            return with_neighbours(function, rows, before, behind, call(rows._example()), build, calls_user=calls_user)
         columns = [self._times, *columns_of(rows)]
         together = side_by_side(columns, map(str, range(len(columns))))
         timed = Timed(function, not hasattr(rows, "columns"), rows._names())
         example = together._example()
         return with_neighbours(timed, together, before, behind, timed(example, example.iloc[:0], example.iloc[:0]), build,
-                               together.set_index("0", drop=False, sort=False))
+                               together.set_index("0", drop=False, sort=False), calls_user=calls_user)
 
     sum = native("sum")
     mean = native("mean")

@@ -1,0 +1,47 @@
+"""Submits collections again if a guessed type was wrong (_replay.py). Their futures are pending meanwhile."""
+from __future__ import annotations
+
+import threading
+import weakref
+from collections.abc import Callable
+from typing import Any
+
+from .. import _abi, _compute
+from .._computing import _replay
+
+
+class Restart:
+    """Of the futures that submit(lazies) has returned. Those that finish keep their results."""
+
+    def __init__(self, submit: Callable[[list[Any]], list[Any]], lazies: list[Any], futures: list[Any]) -> None:
+        self.submit, self.journal, self.has_begun = submit, _replay.journal(), threading.Lock()
+        self.lazies = weakref.WeakKeyDictionary(zip(futures, map(_replay.traced_copy, lazies), strict=True))
+        for future in futures:
+            future._restart = self
+
+    def applies_to(self, future: Any) -> bool:
+        """For a future whose task has failed."""
+        is_misfit = isinstance(future._exception(), _replay.Misfit)
+        if is_misfit and self.has_begun.acquire(blocking=False):
+            threading.Thread(target=self.run, daemon=True, name="cdask-restart").start()
+        return is_misfit
+
+    def run(self) -> None:
+        lazies, failed = dict(self.lazies), {}
+        try:
+            for future, lazy in lazies.items():
+                if handle := future._handle:
+                    _abi.dk_future_wait(handle, -1, None)
+                if future._state() == "error" and isinstance(misfit := future._exception(), _replay.Misfit):
+                    _compute.refuse_second_commit(misfit, [lazy])
+                    failed |= {} if misfit.is_final else {future: misfit}
+            made = _replay.resumed(self.submit, [lazies[one] for one in failed], list(failed.values()), self.journal)
+            for future, new in zip(failed, made, strict=False):
+                future._become(new)
+        except Exception as problem:  # such as that of an operation that refuses the new type
+            for future in failed:
+                future._refusal = problem
+        finally:
+            for future in lazies:
+                future._restart = None if future._restart is self else future._restart
+                future._client._watch(future)

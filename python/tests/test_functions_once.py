@@ -1,0 +1,220 @@
+"""After a late change of type, every way of computing gives Dask's values, and a function with effects has had each row once."""
+import contextlib
+import datetime
+import functools
+import os
+import sqlite3
+import warnings
+
+import dask
+import dask.dataframe
+import distributed
+import pandas as pd
+import pytest
+
+import cdask
+import cdask.dataframe as dd
+import cdask.distributed
+from cdask._computing import _kept_results
+
+pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
+DATA = pd.DataFrame({"id": range(1000, 1160), "n": [2] * 159 + [7]})  # dummy rows have smaller ids
+IDS = DATA.id.tolist()
+
+
+def noting(path):
+    """A function that notes the ids of a partition or row, from any process."""
+    def note(rows):
+        with open(path, "a") as file:
+            file.write("".join(f"{int(one)} " for one in (rows.id if rows.ndim == 2 else [rows.id]) if one >= 1000))
+        return rows
+    return note
+
+
+def noted(path):
+    return sorted(map(int, path.read_text().split())) if path.exists() else []
+
+
+def halved(n):
+    return n / 2 if n.max() > 5 else n
+
+
+CHANGES = {
+    "replace": lambda df, note: (df := df.map_partitions(note, meta=DATA[:0])).assign(n=df.n.replace(7, "other")),
+    "translated": lambda df, note: df.assign(n=df.n.apply(lambda n: n * 0.5 if n > 5 else 0)).map_partitions(note),
+    "rows": lambda df, note: df.assign(n=df.apply(lambda row: 0.5 if note(row).n > 5 else 1, axis=1)),
+    "meta": lambda df, note: df.map_partitions(lambda part: note(part).assign(n=part.n.map({2: 2}).fillna(0.5)),
+                                               meta={"id": int, "n": int}),
+    "object": lambda df, note: df.assign(n=df.apply(lambda row: 5 if note(row).n > 5 else "a", axis=1, meta=("n", object))),
+    "groups": lambda df, note: df.assign(k=df.id % 8).groupby("k")[["id", "n"]].apply(
+        lambda group: note(group).assign(n=group.n / 2 if group.n.max() > 5 else group.n), meta={"id": int, "n": int})}
+
+
+def to_csv(df, path, computes):
+    cdask.compute(df.to_csv(path / "*.csv", index=False, mode="a", compute=computes))
+    return pd.concat(map(pd.read_csv, path.glob("*.csv")))
+
+
+def two_writes(df, path):
+    cdask.compute(*(df.astype({"n": str}).to_parquet(path / name, compute=False) for name in "ab"), df.n.count())
+    return pd.read_parquet(path / "b")
+
+
+def to_sql(df, path, computes):
+    pytest.importorskip("sqlalchemy")
+    cdask.compute(df.to_sql("t", f"sqlite:///{path / 'db'}", index=False, compute=computes))
+    with contextlib.closing(sqlite3.connect(path / "db")) as connection:
+        return pd.read_sql("select * from t", connection)
+
+
+def to_delayed(df, path):
+    parts = cdask.compute(*map(cdask.delayed(noting(path / "delayed")), df.to_delayed()))
+    assert noted(path / "delayed") == IDS
+    return pd.concat(parts)
+
+
+WAYS = {"compute": lambda df, path: df.compute(), "persist": lambda df, path: df.persist().compute(),
+        "to_csv": functools.partial(to_csv, computes=True), "lazy to_csv": functools.partial(to_csv, computes=False),
+        "to_sql": functools.partial(to_sql, computes=True), "lazy to_sql": functools.partial(to_sql, computes=False),
+        "two writes": two_writes, "to_delayed": to_delayed,
+        "client.compute": lambda df, path: cdask.distributed.get_client().compute(df).result()}
+
+
+def values(rows):
+    """Files and databases have numbers among strings as strings."""
+    return [(int(id), str(n).removesuffix(".0")) for id, n in sorted(zip(rows.id, rows.n, strict=True))]
+
+
+@functools.cache
+def of_dask(change):
+    with dask.config.set({"dataframe.convert-string": False}):
+        return values(CHANGES[change](dask.dataframe.from_pandas(DATA, 3), lambda rows: rows).compute(scheduler="sync"))
+
+
+def using(scheduler):
+    if scheduler == "dask":
+        return distributed.Client(n_workers=1, threads_per_worker=2, processes=False, dashboard_address=None)
+    if scheduler == "cluster":
+        return cdask.distributed.Client(n_workers=2, threads_per_worker=1, dashboard_address=None)
+    return cdask.config.set(scheduler=scheduler, num_workers=2)
+
+
+@pytest.mark.parametrize(("scheduler", "ways"), [
+    ("threads", list(WAYS)[:-1]), pytest.param("cluster", list(WAYS), marks=pytest.mark.slow), ("processes", ["to_delayed"]),
+    ("dask", ["persist"])])
+def test_late_changes(scheduler, ways, tmp_path):
+    with using(scheduler):
+        for change in CHANGES:
+            for way in ways:
+                (path := tmp_path / change / way).mkdir(parents=True)
+                df = CHANGES[change](dd.from_pandas(DATA, 3), noting(path / "calls"))
+                assert not noted(path / "calls"), change
+                assert values(WAYS[way](df, path)) == of_dask(change), (change, way)
+                assert noted(path / "calls") == IDS, (change, way)
+
+
+def test_futures_are_pending_during_a_restart():
+    with cdask.distributed.Client(processes=False, n_workers=1, dashboard_address=None) as client:
+        df = CHANGES["meta"](dd.from_pandas(DATA, 3), lambda rows: rows)
+        futures = client.compute([df.n.sum(), df.n.replace(0.5, "half").nunique(), df.partitions[0].n.sum()])
+        assert [one.status for one in cdask.distributed.as_completed(futures)] == ["finished"] * 3
+        assert client.submit(list, futures).result() == [318.5, 2, 108]
+
+
+def test_equal_partitions_get_a_call_each():
+    rows = dd.from_pandas(pd.Series([0] * 6, index=[0] * 6), npartitions=1)
+    df = dd.concat([rows] * 4).map_partitions(lambda part: part.astype(str) + os.urandom(8).hex(), meta=(None, int))
+    assert len({*df.compute(scheduler="sync"), *df.compute()}) == 8
+
+
+def test_beyond_the_bound_a_warning_comes_before_any_second_call():
+    seen, rows = [], pd.DataFrame({"n": [2] * 399_999 + [7]})
+    df = dd.from_pandas(rows, 8).map_partitions(lambda part: seen.append(part.index[0]) or halved(part.n), meta=rows.n)
+    with cdask.config.set(memory_budget="16MB", scheduler="sync"), warnings.catch_warnings():
+        warnings.simplefilter("error")
+        with pytest.raises(UserWarning, match="called twice"):
+            df.sum().compute()
+    assert len(seen) == len(set(seen)) and df.max().compute() == 3.5
+
+
+def test_results_are_freed_with_the_computation():
+    before = set(_kept_results._stores)
+    dd.from_pandas(DATA, 3).n.map_partitions(halved, meta=DATA.n).sum().compute()
+    assert set(_kept_results._stores) <= before
+
+
+def test_building_with_meta_calls_nothing(tmp_path):
+    meta, notes = {"id": int, "n": object}, [noting(tmp_path / name) for name in "abc"]
+    df = dd.from_pandas(DATA, 3).map_partitions(notes[0], meta=meta)
+    df = df.assign(k=df.id % 5).groupby("k")[["id", "n"]].apply(notes[1], meta=meta).map_partitions(notes[2], meta=meta)
+    df = df.sort_values("id").merge(DATA[["id"]], on="id")
+    assert not list(tmp_path.iterdir())
+    assert values(df.compute()) == values(DATA) and [noted(tmp_path / name) for name in "abc"] == [IDS] * 3
+
+
+@pytest.mark.parametrize("use", [lambda df: dask.compute(df)[0].index, lambda df: df.reset_index().key.compute(),
+                                 lambda df: [key for key, _ in df.iterrows()]], ids=["dask", "attribute", "stream"])
+def test_an_index_that_is_needed_early_costs_no_second_call(use, tmp_path):
+    note = noting(tmp_path / "calls")
+    df = dd.from_pandas(DATA, 3).map_partitions(lambda part: note(part).set_index(part.id.astype(str).rename("key")),
+                                                meta={"id": int, "n": int})
+    assert list(use(df)) == list(map(str, IDS)) and noted(tmp_path / "calls") == IDS
+
+
+def test_a_long_chain():
+    df = dd.from_pandas(DATA, 1)
+    for _ in range(340):
+        df = df.map_partitions(abs, meta={"id": int, "n": int})
+    assert df.n.sum().compute() == DATA.n.sum()
+
+
+def test_a_translated_function_sees_each_change_of_its_containers():
+    rates = {2: [0]}
+    rated = dd.from_pandas(DATA, 3).n.apply(lambda n: rates[2][0] if n in rates else 0, meta=("n", int))
+    total, kept = rated.sum(), rated.persist()
+    rates[2][0] = 1
+    assert total.compute() == 159
+    rates[7] = []
+    assert total.compute() == 160 and kept.sum().compute() == 0
+
+
+def test_a_write_and_a_sum_that_each_compute_a_translated_function(tmp_path):
+    df = dd.from_pandas(DATA, 3).map_partitions(noting(tmp_path / "calls"), meta=DATA[:0])
+    df["n"] = df.n.apply(lambda n: n * 0.5 if n > 5 else 0)
+    assert cdask.compute(df.to_parquet(tmp_path / "out", compute=False), df.n.sum())[1] == 3.5
+    assert pd.read_parquet(tmp_path / "out").n.sum() == 3.5 and noted(tmp_path / "calls") == IDS
+
+
+def test_an_append_that_may_have_been_committed_is_not_repeated(tmp_path):
+    df = CHANGES["rows"](dd.from_pandas(DATA, 4), noting(tmp_path / "calls"))
+    with pytest.raises(TypeError, match="meta="):
+        cdask.compute(df.partitions[0].to_csv(tmp_path / "*.csv", mode="a", compute=False), df.n.sum())
+    assert sum(len(pd.read_csv(path)) for path in tmp_path.glob("*.csv")) in (0, 40)
+
+
+def test_numbers_that_meta_calls_objects(tmp_path):
+    def made():
+        df = dd.from_pandas(DATA, 3)
+        return df.assign(n=df.apply(lambda row: noting(tmp_path / "calls")(row).n, axis=1, meta=object))
+
+    results = [made().select_dtypes("number").sum().sum(), made().sum(numeric_only=True).sum(), (made().n == 7).sum(),
+               made().n.isin([7]).sum(), (made().n - 2).sum(), (made().n != 2).sum()]
+    assert not noted(tmp_path / "calls")
+    assert [one.compute() for one in results] == [DATA.sum().sum()] * 2 + [1, 1, 5, 1]
+    assert noted(tmp_path / "calls") == sorted(IDS * 6)
+
+
+@pytest.mark.filterwarnings("ignore::RuntimeWarning")
+@pytest.mark.parametrize("function", [lambda row: (row / row.sum()).a, lambda row: row.a / row.b,
+                                      lambda row: sum([row.a / row.b], start=0)])
+def test_rows_of_integers_with_missing_values_are_numeric(function):
+    left, right = pd.DataFrame({"a": [0, 1, 2]}), pd.DataFrame({"a": [0, 2], "b": [0, 6]})
+    found = dd.from_pandas(left, 1).merge(right, how="left").apply(function, axis=1).compute()
+    pd.testing.assert_series_equal(found, left.merge(right, how="left").apply(function, axis=1))
+
+
+@pytest.mark.parametrize("value", [1.0, datetime.date(3000, 1, 1), pd.Period("2020", "M")], ids=str)
+def test_the_first_result_converts_no_other_objects(value):
+    for results in ([3, value], [value, 3]):
+        made = dd.from_pandas(pd.Series([0, 1]), 2).apply(results.__getitem__, meta=object)
+        pd.testing.assert_series_equal(made.compute(scheduler="sync"), pd.Series(results))
