@@ -6,7 +6,6 @@
 
 /* Writes the part, of `nparts`, that each key falls into. Categories are their words; missing keys
  * have part 0.   Errors: DK_ENOMEM (of categories only). */
-dk_status key_parts(struct memory *memory, const struct view *keys, uint32_t nparts,
-                    uint32_t *parts) DK_NODISCARD;
+void key_parts(const struct view *keys, uint32_t nparts, uint32_t *parts);
 
 #endif

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-#include "column/kernels/sort/arrange.h"
 #include "column/kernels/hash/key_parts.h"
-#include "column/kernels/hash/radix_partition.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
+#include "frame/ops/shuffle/buckets.h"
+#include "frame/ops/tables/by_column.h"
 #include "frame/plan/emission.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/shuffle/deal.h"
@@ -32,32 +32,19 @@ static bool deal_places(const struct view *places, int64_t nparts, uint32_t *par
     return true;
 }
 
-static dk_status scatter_table(dk_table *table, const uint32_t *parts, int32_t nparts,
-                               int64_t *starts, dk_table **out)
-{
-    dk_table *rest = NULL;
-    DK_TRY(table_relabel(table, 1, table->index_fields, table->index, &rest));
-    dk_status status = radix_partition(rest, parts, nparts, starts, out);
-    dk_table_unref(rest);
-    return status;
-}
-
-/* The rows part after part, each in its order, without the first column. */
+/* The rows part after part, each in its order, with their index and without the first column. */
 static dk_status arrange_table(dk_table *table, const uint32_t *parts, int64_t nparts,
                                int64_t *starts, dk_table **out, dk_error *err)
 {
-    if (table->index && nparts <= RADIX_PARTS_MAX)
-        return scatter_table(table, parts, (int32_t)nparts, starts, out) == DK_OK
-                   ? DK_OK
-                   : error_nomem(err);
-    size_t nbytes = (size_t)table->nrows * sizeof(int64_t);
-    int64_t *rows = memory_alloc_bulk(table->memory, nbytes);
-    if (!rows)
-        return error_nomem(err);
-    arrange(parts, table->nrows, nparts, NULL, starts, (uint64_t *)rows);
-    dk_status status = table_take(table, 1, rows, table->nrows, false, out, err);
-    memory_free(table->memory, rows, nbytes);
-    return status;
+    dk_table *rest = NULL;
+    struct column *index = table_index_column(table);
+    dk_status status =
+        index ? table_relabel(table, 1, table->index_fields, index, &rest) : DK_ENOMEM;
+    if (status == DK_OK)
+        status = sort_into_buckets(rest, parts, nparts, starts, out);
+    dk_table_unref(rest);
+    column_unref(index);
+    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 /* `starts` has room for one more than there are parts. */
@@ -68,10 +55,9 @@ static dk_status deal(dk_table *table, bool by_place, int64_t nparts, int64_t *s
     size_t nbytes = (size_t)table->nrows * sizeof(uint32_t);
     uint32_t *parts = memory_alloc_bulk(table->memory, nbytes);
     dk_status status = parts ? DK_OK : error_nomem(err);
-    if (status == DK_OK && !by_place &&
-        key_parts(table->memory, keys, (uint32_t)nparts, parts) != DK_OK)
-        status = error_nomem(err);
-    else if (status == DK_OK && by_place && !deal_places(keys, nparts, parts))
+    if (status == DK_OK && !by_place)
+        key_parts(keys, (uint32_t)nparts, parts);
+    else if (status == DK_OK && !deal_places(keys, nparts, parts))
         status = error_set(
             err, DK_EINVAL,
             "cannot restore the row order: the rows do not have the index of the gathered groups");
@@ -394,20 +380,12 @@ dk_frame return_windows(dk_frame made, const struct rowset *rows)
     return return_rows(made, rows, regroup);
 }
 
-static dk_frame check_rows(dk_frame frame, const char *what)
-{
-    const struct dk_expression *expression = frame.expression;
-    if (expression->error || expression->shape == SHAPE_FRAME || expression->shape == SHAPE_SERIES)
-        return frame;
-    return frame_fail(frame.dk, DK_EINVAL, "%s works on frames and series", what);
-}
-
 dk_frame dk_gather_groups(dk_frame frame, dk_frame key, bool sorted)
 {
     NEED_FRAMES(frame, key);
     const dk_frame given = frame;
     building_begin(frame.dk);
-    frame = check_rows(frame, "gather_groups");
+    frame = check_has_rows(frame, "gather_groups");
     if (frame.expression->error)
         return hand_out(frame);
     dk_frame groups = group_rows_by(frame, key); /* checks the key */
@@ -427,8 +405,8 @@ dk_frame dk_return_rows(dk_frame made, dk_frame frame)
     NEED_FRAMES(made, frame);
     const dk_frame given = made;
     building_begin(made.dk);
-    made = check_rows(made, "return_rows");
-    frame = check_rows(frame, "return_rows");
+    made = check_has_rows(made, "return_rows");
+    frame = check_has_rows(frame, "return_rows");
     if (made.expression->error)
         return hand_out(made);
     if (frame.expression->error)
