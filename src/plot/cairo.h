@@ -16,11 +16,10 @@ typedef struct cairo_text_extents {
 /* Gets a part of a file; returns 0, or an error of cairo's. */
 typedef int (*cairo_write_func_t)(void *closure, const unsigned char *data, unsigned int length);
 
-#define CAIRO_FORMAT_RGB24       1
-#define CAIRO_LINE_CAP_ROUND     1
-#define CAIRO_LINE_JOIN_ROUND    1
-#define CAIRO_STATUS_NO_MEMORY   1
-#define CAIRO_STATUS_WRITE_ERROR 11
+#define CAIRO_FORMAT_RGB24     1
+#define CAIRO_LINE_CAP_ROUND   1
+#define CAIRO_LINE_JOIN_ROUND  1
+#define CAIRO_STATUS_NO_MEMORY 1
 
 /* result, name behind "cairo_", parameters */
 #define CAIRO_LIST(X)                                                                              \

@@ -70,8 +70,3 @@ double target_task_nbytes(struct plan_target *target)
     double nbytes = fmin(share_of_task(target), TASK_NBYTES_MAX);
     return target->is_streamed ? STREAMED_PART * nbytes : nbytes;
 }
-
-double target_most_task_nbytes(struct plan_target *target)
-{
-    return SHUFFLED_TASKS_MIN * share_of_task(target);
-}

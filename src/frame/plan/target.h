@@ -48,7 +48,5 @@ bool target_makes_pieces(struct plan_target *target);
 /* How many bytes one task of a shuffle, or one piece, should get. Under a local scheduler that does
  * not depend on the threads, so neither do the pieces. */
 double target_task_nbytes(struct plan_target *target);
-/* How many it can bear. Above that it pays to divide them. */
-double target_most_task_nbytes(struct plan_target *target);
 
 #endif

@@ -6,8 +6,6 @@
 
 #include "base/writer.h"
 
-#define FLAT_FIELDS_MAX 8
-
 /* Puts a table with the fields that have a size (4 or 8 bytes; 0: the default), all zeros, and
  * gives the place of each. */
 uint32_t flat_table(struct writer *out, const uint8_t *sizes, int count, uint32_t *places);

@@ -12,7 +12,6 @@ struct intake {
     struct peer *peer; /* NULL: it has left */
     const struct wire_value *message;
     struct decoding decoding;
-    struct sched_wishes *actor_wishes;
     struct key_list actors;
     struct sched_update_graph event;
     dk_error err;

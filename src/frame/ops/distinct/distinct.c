@@ -82,11 +82,6 @@ const struct col *ones_beside(dk_frame frame)
     return ones;
 }
 
-bool counts_values(const struct regroup *regroup)
-{
-    return regroup->operator== & distinct_operator && regroup->distinct.count_column >= 0;
-}
-
 /* Whether a key is several columns as one, which are compared as they are. */
 static bool joins_columns(const struct col *key)
 {

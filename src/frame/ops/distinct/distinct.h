@@ -13,8 +13,6 @@ dk_frame row_key(dk_frame frame, const char *what, dk_names by);
 
 /* The number 1 in every row of `frame`; NULL: out of memory. */
 const struct col *ones_beside(dk_frame frame) DK_NODISCARD;
-/* Whether the operator is that of dk_value_counts(). */
-bool counts_values(const struct regroup *regroup);
 
 /* The rows of `frame` that differ in `key`. If column `counts` is one of ones, it says how many
  * rows were equal; -1: there is none. */
