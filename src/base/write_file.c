@@ -6,8 +6,7 @@
 
 #include "base/error.h"
 
-static dk_status write_all(int fd, const char *bytes, size_t nbytes, const char *path,
-                           dk_error *err)
+dk_status write_all(int fd, const char *bytes, size_t nbytes, const char *path, dk_error *err)
 {
     while (nbytes) {
         ssize_t written = write(fd, bytes, nbytes);
@@ -30,4 +29,19 @@ dk_status write_file(const char *path, const char *bytes, size_t nbytes, dk_erro
     if (close(fd) != 0 && status == DK_OK)
         status = error_errno(err, errno, path);
     return status;
+}
+
+int write_all_at(int fd, const char *bytes, size_t nbytes, size_t offset)
+{
+    while (nbytes) {
+        ssize_t n = pwrite(fd, bytes, nbytes, (off_t)offset);
+        if (n < 0 && errno == EINTR)
+            continue;
+        if (n < 0)
+            return errno;
+        bytes += n;
+        nbytes -= (size_t)n;
+        offset += (size_t)n;
+    }
+    return 0;
 }

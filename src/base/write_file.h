@@ -11,4 +11,9 @@
 dk_status write_file(const char *path, const char *bytes, size_t nbytes,
                      dk_error *err) DK_NODISCARD;
 
+/* Writes them to an open file, which errors call `path`.   Errors: those of error_errno(). */
+dk_status write_all(int fd, const char *bytes, size_t nbytes, const char *path, dk_error *err);
+/* The same at an offset. Returns an errno, or 0. */
+int write_all_at(int fd, const char *bytes, size_t nbytes, size_t offset);
+
 #endif

@@ -2,6 +2,7 @@
 
 #include "base/error.h"
 #include "base/plain.h"
+#include "base/write_file.h"
 #include "column/kernels/temporal/datetime.h"
 
 #include <dirent.h>
@@ -108,35 +109,6 @@ static dk_status make_folders(char *path, dk_error *err)
     }
 }
 
-static dk_status write_all(int fd, const char *bytes, size_t nbytes, const char *path,
-                           dk_error *err)
-{
-    while (nbytes > 0) {
-        ssize_t n = write(fd, bytes, nbytes);
-
-        if (n < 0 && errno == EINTR)
-            continue;
-        if (n < 0)
-            return error_errno(err, errno, path);
-        bytes += n;
-        nbytes -= (size_t)n;
-    }
-    return DK_OK;
-}
-
-static dk_status write_partial(const char *partial, const char *bytes, size_t nbytes, dk_error *err)
-{
-    dk_status status;
-    int fd = open(partial, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-
-    if (fd < 0)
-        return error_errno(err, errno, partial);
-    status = write_all(fd, bytes, nbytes, partial, err);
-    if (close(fd) < 0 && status == DK_OK)
-        status = error_errno(err, errno, partial);
-    return status;
-}
-
 static dk_status write_day(const struct job *job, int64_t day, size_t *nbytes, dk_error *err)
 {
     char path[PATH_MAX], partial[PATH_MAX];
@@ -145,7 +117,7 @@ static dk_status write_day(const struct job *job, int64_t day, size_t *nbytes, d
     file_path(job, day, false, path);
     file_path(job, day, true, partial);
     *nbytes = render(job, day);
-    status = write_partial(partial, job->content, *nbytes, err);
+    status = write_file(partial, job->content, *nbytes, err);
     if (status == DK_OK && rename(partial, path) < 0)
         status = error_errno(err, errno, path);
     if (status != DK_OK)

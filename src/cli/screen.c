@@ -10,6 +10,8 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "base/write_file.h"
+
 #define ENTER "\x1b[?1049h\x1b[?25l" /* the other screen, without a cursor */
 #define LEAVE "\x1b[?25h\x1b[?1049l"
 
@@ -27,19 +29,6 @@ static void ignore_signal(int number)
     (void)number; /* that it has come ends the wait for a key */
 }
 
-static void write_all(const char *data, size_t nbytes)
-{
-    while (nbytes) {
-        ssize_t written = write(STDOUT_FILENO, data, nbytes);
-        if (written < 0 && errno != EINTR)
-            return;
-        if (written > 0) {
-            data += written;
-            nbytes -= (size_t)written;
-        }
-    }
-}
-
 void screen_open(void)
 {
     struct sigaction action = {.sa_handler = ignore_signal};
@@ -50,12 +39,12 @@ void screen_open(void)
         raw.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
         tcsetattr(STDIN_FILENO, TCSAFLUSH, &raw);
     }
-    write_all(ENTER, strlen(ENTER));
+    write_all(STDOUT_FILENO, ENTER, strlen(ENTER), "the screen", NULL);
 }
 
 void screen_close(void)
 {
-    write_all(LEAVE, strlen(LEAVE));
+    write_all(STDOUT_FILENO, LEAVE, strlen(LEAVE), "the screen", NULL);
     if (has_keys)
         tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
 }
@@ -90,7 +79,7 @@ dk_status screen_show(struct screen *screen)
     text_puts(&screen->text, "\x1b[K\x1b[J");
     dk_status status = text_status(&screen->text);
     if (status == DK_OK)
-        write_all(screen->text.data, screen->text.length);
+        write_all(STDOUT_FILENO, screen->text.data, screen->text.length, "the screen", NULL);
     text_deinit(&screen->text);
     return status;
 }

@@ -12,25 +12,11 @@
 
 #include "base/error.h"
 #include "base/plain.h"
+#include "base/write_file.h"
 #include "platform/libc.h"
 #include "platform/scratch.h"
 
 enum { INPUT, OUTPUT, MESSAGES, NFILES }; /* as a program's standard files */
-
-static dk_status write_all(int fd, const char *bytes, size_t nbytes, const char *path,
-                           dk_error *err)
-{
-    while (nbytes > 0) {
-        ssize_t n = write(fd, bytes, nbytes);
-        if (n < 0 && errno == EINTR)
-            continue;
-        if (n < 0)
-            return error_errno(err, errno, path);
-        bytes += n;
-        nbytes -= (size_t)n;
-    }
-    return DK_OK;
-}
 
 /* "svg" for "graph.svg". */
 static dk_status find_format(const char *path, const char **out, dk_error *err)

@@ -9,6 +9,7 @@
 #include "base/error.h"
 #include "base/time.h"
 #include "base/traffic.h"
+#include "base/write_file.h"
 #include "graph/context.h"
 
 #define WIDTH_MAX 200
@@ -59,17 +60,6 @@ static void print_elapsed(int64_t ns, char out[32])
     }
 }
 
-static void write_all(int fd, const char *bytes, size_t nbytes)
-{
-    while (nbytes > 0) {
-        ssize_t n = write(fd, bytes, nbytes);
-        if (n <= 0)
-            return; /* a bar that cannot be drawn is no reason to stop */
-        bytes += n;
-        nbytes -= (size_t)n;
-    }
-}
-
 /* Draws over the line that is there; what it was longer is blanked. */
 static void draw(struct dk_progress *progress, int64_t now_ns, bool is_last)
 {
@@ -93,7 +83,8 @@ static void draw(struct dk_progress *progress, int64_t now_ns, bool is_last)
         line[length++] = '\n';
     progress->nshown = nshown;
     progress->drawn_ns = now_ns;
-    write_all(progress->fd, line, length);
+    /* A bar that cannot be drawn is no reason to stop. */
+    write_all(progress->fd, line, length, "the progress bar", NULL);
 }
 
 /* Nothing to draw before the minimum has passed, or so soon after the last time. */

@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/write_file.h"
 #include "platform/scratch.h"
 
 #define PIECE_NBYTES    ((size_t)1 << 20)
@@ -38,18 +39,7 @@ static int open_scratch(void)
     return fd >= 0 ? fd : scratch_open_memory("cdask-download");
 }
 
-/* This and the next return an errno. */
-static int write_at(int fd, int64_t offset, const char *bytes, size_t nbytes)
-{
-    for (size_t done = 0; done < nbytes;) {
-        ssize_t count = pwrite(fd, bytes + done, nbytes - done, (off_t)offset + (off_t)done);
-        if (count < 0 && errno != EINTR)
-            return errno;
-        done += count > 0 ? (size_t)count : 0;
-    }
-    return 0;
-}
-
+/* Returns an errno. */
 static int read_at(int fd, int64_t offset, char *to, size_t nbytes)
 {
     for (size_t done = 0; done < nbytes;) {
@@ -90,7 +80,7 @@ static void drop_oldest(struct transfers *transfers)
     if (fd != all->shared_fd) {
         close(fd);
         all->nfiles--;
-    } else if (write_at(fd, kept->place.offset, no_hash, HASH_NBYTES) == 0) {
+    } else if (write_all_at(fd, no_hash, HASH_NBYTES, (size_t)kept->place.offset) == 0) {
         scratch_discard(fd, (size_t)kept->place.offset, (size_t)kept->nbytes + HASH_NBYTES);
     }
     all->nbytes -= kept->nbytes + ENTRY_NBYTES;
@@ -109,8 +99,8 @@ static int store_last_piece(struct download *download, struct kept *kept)
     int fd = is_small ? all->shared_fd : download->fd;
     int64_t offset = is_small ? all->shared_end : 0;
     int64_t begin = offset + HASH_NBYTES + kept->nbytes - (int64_t)download->npiece;
-    int error = write_at(fd, begin, download->piece, download->npiece);
-    if (error || (error = write_at(fd, offset, kept->place.hash, HASH_NBYTES)) ||
+    int error = write_all_at(fd, download->piece, download->npiece, (size_t)begin);
+    if (error || (error = write_all_at(fd, kept->place.hash, HASH_NBYTES, (size_t)offset)) ||
         fstat(fd, &info) < 0)
         return error ? error : errno;
     kept->place.pid = getpid();
@@ -198,8 +188,8 @@ static dk_status store_piece(struct download *download, dk_error *err)
 {
     if (download->fd < 0 && (download->fd = open_scratch()) < 0)
         return report_disk(download, errno, err);
-    int error =
-        write_at(download->fd, HASH_NBYTES + download->nbytes, download->piece, download->npiece);
+    int error = write_all_at(download->fd, download->piece, download->npiece,
+                             (size_t)(HASH_NBYTES + download->nbytes));
     count_piece(download);
     download->npiece = 0;
     return error ? report_disk(download, error, err) : DK_OK;

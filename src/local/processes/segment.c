@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/write_file.h"
 #include "graph/value.h"
 #include "local/processes/pipe_message.h"
 #include "platform/files.h"
@@ -18,21 +19,6 @@ static void rebase(int64_t *to, const int64_t *from, size_t count, int64_t base)
         to[i] = from[i] - base;
 }
 
-static int write_at(int fd, const char *bytes, size_t nbytes, size_t offset)
-{
-    while (nbytes) {
-        ssize_t n = pwrite(fd, bytes, nbytes, (off_t)offset);
-        if (n < 0 && errno == EINTR)
-            continue;
-        if (n < 0)
-            return errno;
-        bytes += n;
-        nbytes -= (size_t)n;
-        offset += (size_t)n;
-    }
-    return 0;
-}
-
 static int write_rebased(int fd, const struct piece *piece)
 {
     int64_t chunk[REBASED_COUNT];
@@ -41,8 +27,8 @@ static int write_rebased(int fd, const struct piece *piece)
     for (size_t at = 0; at < count; at += REBASED_COUNT) {
         size_t n = count - at < REBASED_COUNT ? count - at : REBASED_COUNT;
         rebase(chunk, offsets + at, n, piece->base);
-        int errnum = write_at(fd, (const char *)chunk, n * sizeof(int64_t),
-                              piece->offset + at * sizeof(int64_t));
+        int errnum = write_all_at(fd, (const char *)chunk, n * sizeof(int64_t),
+                                  piece->offset + at * sizeof(int64_t));
         if (errnum)
             return errnum;
     }
@@ -59,7 +45,7 @@ static int write_pieces(const struct pieces *pieces, int fd)
     for (size_t i = 0; i < pieces->list.count; i++) {
         const struct piece *piece = piece_at(pieces, i);
         int errnum = piece->base ? write_rebased(fd, piece)
-                                 : write_at(fd, piece->data, piece->nbytes, piece->offset);
+                                 : write_all_at(fd, piece->data, piece->nbytes, piece->offset);
         if (errnum)
             return errnum;
     }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/error.h"
+#include "base/write_file.h"
 
 #define PATH_MAX_NBYTES 4096
 #define READ_NBYTES     ((size_t)1 << 16)
@@ -30,35 +31,22 @@ static size_t record_nbytes(const char *path)
 
 /* ---- writing ---- */
 
-static bool write_all(int fd, struct wire_bytes bytes)
-{
-    while (bytes.nbytes) {
-        ssize_t written = write(fd, bytes.data, bytes.nbytes);
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written <= 0)
-            return false;
-        bytes.data += written;
-        bytes.nbytes -= (size_t)written;
-    }
-    return true;
-}
-
 static dk_status write_message(struct spilled *spilled, int fd, const struct encoding *encoding,
                                dk_error *err)
 {
     struct wire_bytes prelude = {encoding->prelude.data, encoding->prelude.count};
     const struct wire_bytes *frames = encoding->frames.data;
-    bool is_written = write_all(fd, prelude);
+    DK_TRY(write_all(fd, prelude.data, prelude.nbytes, spilled->path, err));
     spilled->nbytes = (int64_t)prelude.nbytes;
-    for (size_t i = 0; i < encoding->frames.count && is_written; i++) {
-        is_written = write_all(fd, frames[i]);
+    for (size_t i = 0; i < encoding->frames.count; i++) {
+        DK_TRY(write_all(fd, frames[i].data, frames[i].nbytes, spilled->path, err));
         spilled->nbytes += (int64_t)frames[i].nbytes;
     }
-    return is_written ? DK_OK : error_errno(err, errno, spilled->path);
+    return DK_OK;
 }
 
-static dk_status write_file(struct spilled *spilled, const struct wire_value *value, dk_error *err)
+static dk_status write_spilled(struct spilled *spilled, const struct wire_value *value,
+                               dk_error *err)
 {
     struct encoding encoding;
     DK_TRY(message_encode(&encoding, spilled->memory, value, err));
@@ -82,7 +70,7 @@ dk_status spilled_new(struct memory *memory, const char *folder, uint64_t number
     atomic_init(&spilled->references, 1);
     spilled->memory = memory;
     memcpy(spilled->path, path, strlen(path) + 1);
-    dk_status status = write_file(spilled, value, err);
+    dk_status status = write_spilled(spilled, value, err);
     if (status != DK_OK)
         spilled_unref(spilled);
     else
