@@ -22,15 +22,10 @@ struct decimal {
 #define DECIDING_DIGITS 800
 #define POWER_MAX       100000
 
-static bool is_digit(char c)
-{
-    return (unsigned)(c - '0') < 10;
-}
-
 /* Appends a run of digits to the mantissa, and returns its end. */
 static const char *take_digits(const char *at, const char *end, uint64_t *mantissa)
 {
-    for (; at < end && is_digit(*at); at++)
+    for (; at < end && plain_is_digit(*at); at++)
         *mantissa = *mantissa * 10 + (uint64_t)(*at - '0');
     return at;
 }
@@ -44,7 +39,7 @@ static bool take_exponent(struct decimal *number, const char *at, const char *en
     if (at == end)
         return false;
     for (; at < end; at++) {
-        if (!is_digit(*at))
+        if (!plain_is_digit(*at))
             return false;
         if (exponent < POWER_MAX)
             exponent = exponent * 10 + (*at - '0');

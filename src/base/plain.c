@@ -60,3 +60,9 @@ bool plain_is_letter(char c)
 {
     return plain_lower(c) >= 'a' && plain_lower(c) <= 'z';
 }
+
+bool plain_ends_with(const char *text, size_t nbytes, const char *word)
+{
+    size_t length = strlen(word);
+    return nbytes >= length && plain_same_n(text + nbytes - length, length, word);
+}

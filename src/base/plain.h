@@ -34,4 +34,17 @@ static inline char plain_lower(char c)
     return c >= 'A' && c <= 'Z' ? (char)(c + 'a' - 'A') : c;
 }
 
+static inline bool plain_is_digit(int c)
+{
+    return c >= '0' && c <= '9';
+}
+
+static inline bool plain_is_space(int c)
+{
+    return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
+/* Whether the first `nbytes` of `text` end with `word`, but for the case of their letters. */
+bool plain_ends_with(const char *text, size_t nbytes, const char *word);
+
 #endif

@@ -7,11 +7,6 @@
 #include "base/plain.h"
 #include "platform/machine.h"
 
-static bool is_blank(char c)
-{
-    return c == ' ' || (c >= '\t' && c <= '\r');
-}
-
 struct unit {
     const char *name;
     double size;
@@ -27,10 +22,10 @@ static bool split(const char *text, double *number, char unit[16])
     bool has_number = end != text;
     if (!has_number)
         *number = 1;
-    while (is_blank(*end))
+    while (plain_is_space(*end))
         end++;
     size_t length = strlen(end);
-    while (length && is_blank(end[length - 1]))
+    while (length && plain_is_space(end[length - 1]))
         length--;
     if (length >= 16 || (!length && !has_number) || !isfinite(*number) || *number < 0)
         return false;

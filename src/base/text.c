@@ -191,3 +191,18 @@ size_t text_width(const char *bytes, size_t nbytes)
         width += is_wide(next_code_point(&at, end)) ? 2 : 1;
     return width;
 }
+
+void text_put_base64(struct text *out, const void *data, size_t nbytes)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    const uint8_t *bytes = data;
+    for (size_t i = 0; i < nbytes; i += 3) {
+        size_t left = nbytes - i;
+        uint32_t word = (uint32_t)bytes[i] << 16 | (left > 1 ? (uint32_t)bytes[i + 1] << 8 : 0) |
+                        (left > 2 ? bytes[i + 2] : 0);
+        char four[4] = {digits[word >> 18], digits[word >> 12 & 63],
+                        left > 1 ? digits[word >> 6 & 63] : '=',
+                        left > 2 ? digits[word & 63] : '='};
+        text_append(out, four, sizeof(four));
+    }
+}

@@ -21,6 +21,7 @@ void text_deinit(struct text *text);
 void text_append(struct text *text, const char *bytes, size_t nbytes);
 void text_puts(struct text *text, const char *string);
 void text_putc(struct text *text, char c);
+void text_put_base64(struct text *out, const void *data, size_t nbytes);
 void text_repeat(struct text *text, char c, size_t n);
 void text_printf(struct text *text, const char *format, ...) DK_PRINTF(2, 3);
 /* "1 task", "2 tasks": of words that take an s. */

@@ -36,11 +36,6 @@ static const struct unit units[] = {
     {"nanosecond", "nanoseconds", 1e-9},
 };
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static bool is_letter(char c)
 {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (unsigned char)c >= 0x80;
@@ -54,7 +49,7 @@ static bool squeeze(const char *text, size_t nbytes, char out[LENGTH_MAX + 2])
     for (size_t i = 0; i < nbytes; i++) {
         if (text[i] == ' ')
             continue;
-        if (length == 0 && !is_digit(text[i]))
+        if (length == 0 && !plain_is_digit(text[i]))
             out[length++] = '1';
         if (!text[i] || length > LENGTH_MAX)
             return false;

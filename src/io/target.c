@@ -20,19 +20,12 @@ static const struct target_type *const types[] = {
 
 /* ---- names ---- */
 
-/* Other systems write .CSV. */
-static bool ends_with(const char *path, size_t length, const char *end)
-{
-    size_t nend = strlen(end);
-    return length >= nend && plain_same_n(path + length - nend, nend, end);
-}
-
 static const struct target_type *find_by_ending(const char *path)
 {
     size_t length = text_codec_stem(path);
     for (size_t i = 0; i < NTYPES; i++) {
         for (size_t j = 0; j < 4 && types[i]->endings[j]; j++) {
-            if (ends_with(path, length, types[i]->endings[j]) &&
+            if (plain_ends_with(path, length, types[i]->endings[j]) &&
                 (types[i]->is_text || length == strlen(path)))
                 return types[i];
         }

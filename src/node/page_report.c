@@ -19,20 +19,6 @@ static const struct http_file *find_file(const char *name)
     return NULL;
 }
 
-static void put_base64(struct text *out, const char *data, size_t nbytes)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    for (size_t i = 0; i < nbytes; i += 3) {
-        unsigned bits = (unsigned char)data[i] << 16;
-        bits |= i + 1 < nbytes ? (unsigned)(unsigned char)data[i + 1] << 8 : 0;
-        bits |= i + 2 < nbytes ? (unsigned char)data[i + 2] : 0;
-        text_putc(out, digits[bits >> 18]);
-        text_putc(out, digits[bits >> 12 & 63]);
-        text_putc(out, i + 1 < nbytes ? digits[bits >> 6 & 63] : '=');
-        text_putc(out, i + 2 < nbytes ? digits[bits & 63] : '=');
-    }
-}
-
 /* Modules name each other by files; in the report they have names of their own. */
 static void put_module(struct text *out, const struct http_file *file)
 {
@@ -48,7 +34,7 @@ static void put_module(struct text *out, const struct http_file *file)
         data = next ? next + strlen(from) : end;
     }
     text_printf(out, "\"page/%s\":\"data:text/javascript;base64,", file->path + strlen(FOLDER));
-    put_base64(out, module.data, module.length);
+    text_put_base64(out, module.data, module.length);
     text_putc(out, '"');
     out->failed |= module.failed;
     text_deinit(&module);
@@ -74,7 +60,7 @@ static void put_icon(struct text *out, const struct text *recorded)
     const struct http_file *icon = find_file("icon.svg");
     (void)recorded;
     text_puts(out, "\"data:image/svg+xml;base64,");
-    put_base64(out, icon->data, icon->nbytes);
+    text_put_base64(out, icon->data, icon->nbytes);
     text_putc(out, '"');
 }
 

@@ -18,12 +18,6 @@
 #define LINE_MIN 20 /* characters, and a quarter of it lines */
 #define LINE_MAX 1000
 
-static bool ends_in(const char *path, const char *ending)
-{
-    size_t length = strlen(path), nending = strlen(ending);
-    return length >= nending && plain_same(path + length - nending, ending);
-}
-
 static bool is_between(int32_t value, int32_t least, int32_t most)
 {
     return value == 0 || (value >= least && value <= most);
@@ -36,8 +30,9 @@ static dk_status draw_file(const struct chart *chart, const char *path, struct t
     int32_t width = options->width ? options->width : 1000;
     int32_t height = options->height ? options->height : 500;
     struct picture_request request = {chart, width, height};
-    DK_TRY(ends_in(path, ".png") ? canvas_png(width, height, picture_draw, &request, text, err)
-                                 : canvas_svg(width, height, picture_draw, &request, text, err));
+    DK_TRY(plain_ends_with(path, strlen(path), ".png")
+               ? canvas_png(width, height, picture_draw, &request, text, err)
+               : canvas_svg(width, height, picture_draw, &request, text, err));
     return write_file(path, text->data, text->length, err);
 }
 
@@ -63,7 +58,8 @@ static dk_status draw_on_terminal(const struct chart *chart, struct text *text, 
 
 static dk_status check(const char *path, const dk_plot_options *options, dk_error *err)
 {
-    if (path && !ends_in(path, ".svg") && !ends_in(path, ".png"))
+    if (path && !plain_ends_with(path, strlen(path), ".svg") &&
+        !plain_ends_with(path, strlen(path), ".png"))
         return error_set(err, DK_EINVAL, "%s: a picture's name must end in .svg or .png", path);
     int32_t least = path ? SIDE_MIN : LINE_MIN, most = path ? SIDE_MAX : LINE_MAX;
     if (!is_between(options->width, least, most) ||

@@ -5,6 +5,8 @@
 
 #include <cdask/types.h>
 
+#include "base/json_string.h"
+#include "base/utf8.h"
 #include "column/kernels/strings/words.h"
 #include "column/logical/types.h"
 #include "column/nullable.h"
@@ -61,18 +63,8 @@ static bool read_integer(const struct view *values, int64_t row, long long *out)
 /* False: it is no UTF-8. */
 static bool put_string(struct text *json, struct word string)
 {
-    text_putc(json, '"');
-    for (size_t i = 0, length = 0; i < string.nbytes; i += length) {
-        unsigned char byte = (unsigned char)string.bytes[i];
-        if (!(length = byte < 0x80 ? 1 : text_utf8_nbytes(string.bytes + i, string.nbytes - i)))
-            return false;
-        if (byte < ' ' || byte == '"' || byte == '\\')
-            text_printf(json, "\\u%04x", byte);
-        else
-            text_append(json, string.bytes + i, length);
-    }
-    text_putc(json, '"');
-    return true;
+    json_put_string(json, string.bytes, string.nbytes, JSON_MINIMAL);
+    return text_is_utf8(string.bytes, string.nbytes);
 }
 
 /* False: JSON has no such value. */

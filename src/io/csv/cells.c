@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/plain.h"
 #include "io/csv/float.h"
 #include "io/csv/structure.h"
 #include "io/csv/whole.h"
@@ -117,16 +118,11 @@ dk_status csv_cell_resolve(struct csv_converter *converter, struct csv_slice *ou
     return converter->charset ? decode(converter, out) : DK_OK;
 }
 
-static bool is_space(char c)
-{
-    return c == ' ' || (c >= '\t' && c <= '\r');
-}
-
 struct csv_slice csv_slice_strip(struct csv_slice slice)
 {
-    while (slice.nbytes && is_space(slice.text[slice.nbytes - 1]))
+    while (slice.nbytes && plain_is_space(slice.text[slice.nbytes - 1]))
         slice.nbytes--;
-    while (slice.nbytes && is_space(*slice.text)) {
+    while (slice.nbytes && plain_is_space(*slice.text)) {
         slice.text++;
         slice.nbytes--;
     }

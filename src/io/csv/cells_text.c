@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/utf8.h"
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
 #include "io/csv/structure.h"
@@ -26,14 +27,6 @@ static size_t utf8_length(const unsigned char *text, size_t nbytes)
     if (first == 0xf4 && text[1] > 0x8f)
         return 0;
     return length;
-}
-
-static bool is_ascii(const char *text, size_t nbytes)
-{
-    unsigned char high = 0;
-    for (size_t i = 0; i < nbytes; i++)
-        high |= (unsigned char)text[i];
-    return high < 0x80;
 }
 
 bool csv_text_is_valid(const char *text, size_t nbytes)
@@ -70,7 +63,7 @@ static size_t find_bad_text(const struct vec *out, size_t nrows)
     const char *pool = out->data;
     const int64_t *offsets = out->offsets;
     size_t i = 0;
-    if (is_ascii(pool, out->pool_nbytes) ||
+    if (text_is_ascii(pool, out->pool_nbytes) ||
         (csv_text_is_valid(pool, out->pool_nbytes) &&
          starts_are_whole(pool, offsets, nrows, out->pool_nbytes)))
         return nrows;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/plain.h"
 #include "base/text.h"
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
@@ -48,11 +49,6 @@ struct csv_dialect {
 };
 
 /* ---- options ---- */
-
-static bool is_space(int c)
-{
-    return c == ' ' || (c >= '\t' && c <= '\r');
-}
 
 /* One character that takes several bytes is a separator like any other, quotes included. */
 static bool is_character(const char *pattern)
@@ -110,7 +106,7 @@ static void mark_special(struct csv_dialect *dialect)
     if (options->sep_pattern && dialect->separation == BY_CHARACTER)
         dialect->is_special[(unsigned char)*options->sep_pattern] = true;
     for (int i = 0; i <= ' ' && dialect->separation == BY_BLANKS; i++)
-        dialect->is_special[i] |= is_space(i);
+        dialect->is_special[i] |= plain_is_space(i);
     dialect->is_special[','] = dialect->is_special['"'] = true;
 }
 
@@ -228,7 +224,7 @@ static inline size_t separator_at(const struct csv_dialect *dialect, const char 
     const char *character = dialect->options->sep_pattern;
     size_t nbytes = 0;
     if (dialect->separation == BY_BLANKS) {
-        while (at + nbytes < end && is_space(at[nbytes]))
+        while (at + nbytes < end && plain_is_space(at[nbytes]))
             nbytes++;
         return nbytes;
     }

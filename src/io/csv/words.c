@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/plain.h"
 #include "io/csv/float.h"
 #include "io/csv/whole.h"
 
@@ -141,11 +142,6 @@ bool csv_words_bool(const struct csv_words *words, const char *text, size_t nbyt
     return *out || is_among(&words->false_words, text, nbytes);
 }
 
-static bool is_digit(char c)
-{
-    return (unsigned)(c - '0') < 10;
-}
-
 static bool starts_with(const char *text, const char *end, const struct csv_word *word)
 {
     return word->nbytes && (size_t)(end - text) >= word->nbytes &&
@@ -160,7 +156,7 @@ size_t csv_marks_translate(const struct csv_marks *marks, const char *text, size
     if (text < end && (*text == '-' || *text == '+'))
         *to++ = *text++;
     /* Thousands are set apart behind a digit and before the decimal mark. */
-    while (text < end && is_digit(*text)) {
+    while (text < end && plain_is_digit(*text)) {
         *to++ = *text++;
         if (starts_with(text, end, &marks->thousands))
             text += marks->thousands.nbytes;

@@ -198,17 +198,11 @@ static dk_status see_file(struct inference *inference, int32_t number, int64_t s
 
 /* ---- types ---- */
 
-static bool ends_with(const char *name, const char *end)
-{
-    size_t nname = strlen(name);
-    size_t nend = strlen(end);
-    return nname >= nend && plain_same(name + nname - nend, end);
-}
-
 /* pandas looks for dates in columns of these names only. */
 static bool is_name_of_dates(const char *name)
 {
-    return ends_with(name, "_at") || ends_with(name, "_time") ||
+    return plain_ends_with(name, strlen(name), "_at") ||
+           plain_ends_with(name, strlen(name), "_time") ||
            (strlen(name) >= 9 && plain_same_n(name, 9, "timestamp")) ||
            plain_same(name, "modified") || plain_same(name, "date") || plain_same(name, "datetime");
 }

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/utf8.h"
 #include "io/csv/float.h"
 
 static bool is_blank(char c)
@@ -183,22 +184,6 @@ static int32_t take_code(const char *at, const char *end)
     return code;
 }
 
-static void put_character(struct text *out, int32_t code)
-{
-    if (code < 0x80) {
-        text_putc(out, (char)code);
-    } else if (code < 0x800) {
-        text_putc(out, (char)(0xc0 | code >> 6));
-        text_putc(out, (char)(0x80 | (code & 63)));
-    } else {
-        text_putc(out, (char)(code < 0x10000 ? 0xe0 | code >> 12 : 0xf0 | code >> 18));
-        if (code >= 0x10000)
-            text_putc(out, (char)(0x80 | (code >> 12 & 63)));
-        text_putc(out, (char)(0x80 | (code >> 6 & 63)));
-        text_putc(out, (char)(0x80 | (code & 63)));
-    }
-}
-
 /* \uXXXX, or two of these for one character; `*at` is behind the u. */
 static bool put_code(const char **at, const char *end, struct text *out)
 {
@@ -211,11 +196,12 @@ static bool put_code(const char **at, const char *end, struct text *out)
         int32_t other = take_code(*at + 2, end);
         if (other >= 0xdc00 && other < 0xe000) {
             *at += 6;
-            put_character(out, 0x10000 + ((code - 0xd800) << 10) + (other - 0xdc00));
+            text_put_code_point(out,
+                                (uint32_t)(0x10000 + ((code - 0xd800) << 10) + (other - 0xdc00)));
             return true;
         }
     }
-    put_character(out, is_half ? 0xfffd : code);
+    text_put_code_point(out, (uint32_t)(is_half ? 0xfffd : code));
     return true;
 }
 

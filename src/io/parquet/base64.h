@@ -5,7 +5,6 @@
 #include "base/text.h"
 #include "io/parquet/footer.h"
 
-void parquet_put_base64(struct text *out, const uint8_t *bytes, size_t nbytes);
 /* Stops at whatever is no digit, and returns how many bytes there are. */
 size_t parquet_decode_base64(struct parquet_bytes text, char *out);
 

@@ -268,7 +268,7 @@ static const char *recount_footer(struct parquet_footer *first, int64_t nrows)
     size_t nbytes = parquet_decode_base64(first->arrow, schema);
     recount_range(schema, nbytes, first->nrows, nrows);
     text_init(&encoded, first->arena.memory);
-    parquet_put_base64(&encoded, (const uint8_t *)schema, nbytes);
+    text_put_base64(&encoded, (const uint8_t *)schema, nbytes);
     bool failed = encoded.failed;
     if (!failed && nbytes && encoded.length == first->arrow.nbytes)
         memcpy(bytes + (first->arrow.data - first->bytes.data), encoded.data, encoded.length);

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "base/text.h"
+#include "base/utf8.h"
 #include "column/bits.h"
 #include "column/kernels/cpu.h"
 
@@ -196,33 +197,14 @@ dk_status parquet_fill_words(struct vec *vec, int64_t n, const uint8_t *there,
     return DK_OK;
 }
 
-static bool is_ascii(const char *bytes, size_t nbytes)
-{
-    unsigned char all = 0;
-    for (size_t i = 0; i < nbytes; i++)
-        all |= (unsigned char)bytes[i];
-    return all < 0x80;
-}
-
-static bool is_utf8(const char *bytes, size_t nbytes)
-{
-    for (size_t i = 0; i < nbytes;) {
-        size_t length = (signed char)bytes[i] >= 0 ? 1 : text_utf8_nbytes(bytes + i, nbytes - i);
-        if (!length)
-            return false;
-        i += length;
-    }
-    return true;
-}
-
 bool parquet_fill_is_text(const struct vec *vec, int64_t n)
 {
     const char *pool = vec->data;
     const int64_t *offsets = vec->offsets + vec->nrows - n;
-    if (!n || is_ascii(pool + offsets[0], (size_t)(offsets[n] - offsets[0])))
+    if (!n || text_is_ascii(pool + offsets[0], (size_t)(offsets[n] - offsets[0])))
         return true;
     for (int64_t i = 0; i < n; i++) {
-        if (!is_utf8(pool + offsets[i], (size_t)(offsets[i + 1] - offsets[i])))
+        if (!text_is_utf8(pool + offsets[i], (size_t)(offsets[i + 1] - offsets[i])))
             return false;
     }
     return true;
@@ -231,10 +213,10 @@ bool parquet_fill_is_text(const struct vec *vec, int64_t n)
 bool parquet_are_texts(const struct word *words, int64_t n)
 {
     const char *begin = n ? words[0].bytes : NULL;
-    if (!n || is_ascii(begin, (size_t)(words[n - 1].bytes - begin) + words[n - 1].nbytes))
+    if (!n || text_is_ascii(begin, (size_t)(words[n - 1].bytes - begin) + words[n - 1].nbytes))
         return true;
     for (int64_t i = 0; i < n; i++) {
-        if (!is_utf8(words[i].bytes, words[i].nbytes))
+        if (!text_is_utf8(words[i].bytes, words[i].nbytes))
             return false;
     }
     return true;

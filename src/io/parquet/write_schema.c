@@ -24,7 +24,7 @@ void parquet_describe_types(struct text *out, const struct text *pandas,
     if (fields && !pandas->failed)
         arrow_put_schema(&message, fields, ncolumns, pandas->data);
     if (fields && !message.failed)
-        parquet_put_base64(out, message.bytes.data, message.bytes.count);
+        text_put_base64(out, message.bytes.data, message.bytes.count);
     else
         out->failed = true;
     writer_deinit(&message);

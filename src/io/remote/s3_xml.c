@@ -5,6 +5,7 @@
 
 #include "base/calendar.h"
 #include "base/plain.h"
+#include "base/utf8.h"
 #include "io/fs/fs.h"
 #include "io/remote/s3.h"
 
@@ -42,14 +43,6 @@ bool xml_next(struct xml_span *in, const char *name, struct xml_span *out)
     return false;
 }
 
-static void put_code_point(struct text *out, unsigned long code)
-{
-    int nmore = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-    text_putc(out, (char)(nmore ? (0xff80U >> nmore & 0xff) | code >> 6 * nmore : code));
-    while (nmore--)
-        text_putc(out, (char)(0x80 | (code >> 6 * nmore & 0x3f)));
-}
-
 /* Decodes the entity that `in` begins with, and returns its length; 0: it is none. */
 static size_t put_entity(struct text *out, struct xml_span in)
 {
@@ -66,7 +59,7 @@ static size_t put_entity(struct text *out, struct xml_span in)
     unsigned long code = strtoul(entity + 2 + is_hex, &end, is_hex ? 16 : 10);
     if (entity[1] != '#' || *end != ';' || !code || code > 0x10ffff)
         return 0;
-    put_code_point(out, code);
+    text_put_code_point(out, code);
     return (size_t)(end + 1 - entity);
 }
 

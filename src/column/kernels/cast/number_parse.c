@@ -9,23 +9,13 @@
 /* Longer numbers are not read. */
 #define PARSE_MAX 1000
 
-static bool is_blank(char c)
-{
-    return c == ' ' || (c >= '\t' && c <= '\r');
-}
-
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static void trim(const char **text, size_t *nbytes)
 {
-    while (*nbytes && is_blank((*text)[0])) {
+    while (*nbytes && plain_is_space((*text)[0])) {
         (*text)++;
         (*nbytes)--;
     }
-    while (*nbytes && is_blank((*text)[*nbytes - 1]))
+    while (*nbytes && plain_is_space((*text)[*nbytes - 1]))
         (*nbytes)--;
 }
 
@@ -36,7 +26,8 @@ static bool copy_plain(const char *text, size_t nbytes, char *out, size_t *nout)
     for (size_t i = 0; i < nbytes; i++) {
         if (text[i] != '_')
             out[n++] = text[i];
-        else if (i == 0 || i + 1 == nbytes || !is_digit(text[i - 1]) || !is_digit(text[i + 1]))
+        else if (i == 0 || i + 1 == nbytes || !plain_is_digit(text[i - 1]) ||
+                 !plain_is_digit(text[i + 1]))
             return false;
     }
     out[n] = '\0';
@@ -64,7 +55,7 @@ static bool parse_integer(const char *text, size_t nbytes, bool *negative, uint6
     if (i == nbytes)
         return false;
     for (; i < nbytes; i++)
-        if (!is_digit(text[i]) || __builtin_mul_overflow(*magnitude, 10, magnitude) ||
+        if (!plain_is_digit(text[i]) || __builtin_mul_overflow(*magnitude, 10, magnitude) ||
             __builtin_add_overflow(*magnitude, (uint64_t)(text[i] - '0'), magnitude))
             return false;
     return true;

@@ -244,19 +244,11 @@ void regex_matcher_free(struct regex_matcher *matcher)
     memory_free(memory, matcher, sizeof(*matcher));
 }
 
-bool regex_is_ascii(struct word string)
-{
-    unsigned char all = 0;
-    for (size_t i = 0; i < string.nbytes; i++)
-        all |= (unsigned char)string.bytes[i];
-    return all < 0x80;
-}
-
 dk_status regex_begin(struct regex_matcher *matcher, struct word string, bool is_ascii,
                       dk_error *err)
 {
     const struct variant *variants = matcher->regex->variants;
-    is_ascii = is_ascii || regex_is_ascii(string);
+    is_ascii = is_ascii || text_is_ascii(string.bytes, string.nbytes);
     if (!is_ascii && !text_is_utf8(string.bytes, string.nbytes))
         return error_set(err, DK_EINVAL,
                          "a regular expression cannot search a string that is not valid UTF-8: "

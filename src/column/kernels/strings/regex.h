@@ -34,9 +34,6 @@ struct regex_matcher;
 struct regex_matcher *regex_matcher_new(const struct regex *regex, bool needs_groups) DK_NODISCARD;
 void regex_matcher_free(struct regex_matcher *matcher);
 
-/* Whether all bytes are ASCII, which is matched faster. */
-bool regex_is_ascii(struct word string);
-
 /* Starts on a string. `is_ascii`: the caller knows that it is.
  * Errors: DK_EINVAL (it is no UTF-8). */
 dk_status regex_begin(struct regex_matcher *matcher, struct word string, bool is_ascii,

@@ -1,5 +1,6 @@
 #include "column/kernels/strings/regex_apply.h"
 
+#include "base/utf8.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/strings/substring.h"
 #include "column/nested/lists.h"
@@ -132,8 +133,8 @@ static bool is_all_ascii(const struct view *in)
 {
     if (in->type != DK_TEXT || !in->nrows || in->offsets[in->nrows] == in->offsets[0])
         return false;
-    return regex_is_ascii((struct word){(const char *)in->data + in->offsets[0],
-                                        (size_t)(in->offsets[in->nrows] - in->offsets[0])});
+    return text_is_ascii((const char *)in->data + in->offsets[0],
+                         (size_t)(in->offsets[in->nrows] - in->offsets[0]));
 }
 
 static dk_status match_rows(const struct regex_kernel *kernel, struct regex_matcher *matcher,

@@ -6,6 +6,7 @@
  * and never goes back to try another alternative. */
 #include "column/kernels/temporal/date_strptime.h"
 
+#include "base/plain.h"
 #include "column/kernels/strings/unicode.h"
 #include "column/kernels/strings/characters.h"
 #include "column/kernels/temporal/date_format.h"
@@ -58,11 +59,6 @@ static const struct number {
 };
 /* 24:00 ends a day in ISO 8601. */
 static const struct number LAST_HOUR = {HOUR, 2, 2, 24, 24};
-
-static bool is_blank(char c)
-{
-    return c == ' ' || (c >= '\t' && c <= '\r');
-}
 
 /* ---- compiling ---- */
 
@@ -342,7 +338,7 @@ static size_t count_spaces(struct word string, bool is_tolerant)
     struct rest rest = {string.bytes, string.bytes + string.nbytes};
     while (rest.at < rest.end && (signed char)*rest.at <= ' ') {
         struct word after = {rest.at, (size_t)(rest.end - rest.at)};
-        if (is_blank(*rest.at))
+        if (plain_is_space(*rest.at))
             rest.at++;
         else if (!is_tolerant && unicode_is_space(take_letter(&after)))
             rest.at = after.bytes;
@@ -428,10 +424,10 @@ static bool match_from(struct match *match, struct word items, struct word rest)
             return match_fraction(match, items, rest);
         if (is_directive)
             nbytes = read_directive(match, item, rest);
-        else if (!is_blank(item))
+        else if (!plain_is_space(item))
             nbytes = rest.nbytes &&
                      (*rest.bytes == item || plain_lower(*rest.bytes) == plain_lower(item));
-        else if (items.nbytes && is_blank(*items.bytes))
+        else if (items.nbytes && plain_is_space(*items.bytes))
             continue;
         else
             nbytes = count_spaces(rest, match->is_tolerant);
@@ -522,7 +518,7 @@ static inline bool iso_number(struct iso *iso, enum field field, size_t least,
 
 static void iso_skip_blanks(struct iso *iso)
 {
-    for (; iso->rest.nbytes && is_blank(*iso->rest.bytes); iso->has_blanks = true)
+    for (; iso->rest.nbytes && plain_is_space(*iso->rest.bytes); iso->has_blanks = true)
         iso->rest = drop_first(iso->rest, 1);
 }
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/plain.h"
 #include "column/kernels/temporal/datetime.h"
 
 struct fixed {
@@ -159,16 +160,6 @@ static const char *skip_blanks(const char *at)
     return at;
 }
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
-static bool is_letter(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
 /* Reads the count at `at` (none: 1); NULL when it has too many digits. */
 static const char *read_count(const char *at, struct piece *piece)
 {
@@ -176,7 +167,7 @@ static const char *read_count(const char *at, struct piece *piece)
     int ndigits = 0;
     piece->digits = 0;
     piece->scale = 1;
-    for (; is_digit(*at) || (*at == '.' && !point); at++) {
+    for (; plain_is_digit(*at) || (*at == '.' && !point); at++) {
         if (*at == '.') {
             point = true;
             continue;
@@ -198,12 +189,12 @@ static const char *read_piece(const char *at, struct piece *piece)
     if (!at)
         return NULL;
     piece->alias = at = skip_blanks(at);
-    while (is_letter(*at))
+    while (plain_is_letter(*at))
         at++;
     if (at == piece->alias)
         return NULL;
-    if (*at == '-' && is_letter(at[1]))
-        for (at++; is_letter(*at);)
+    if (*at == '-' && plain_is_letter(at[1]))
+        for (at++; plain_is_letter(*at);)
             at++;
     piece->nbytes = (size_t)(at - piece->alias);
     return skip_blanks(at);

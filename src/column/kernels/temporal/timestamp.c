@@ -2,6 +2,8 @@
  * separators is checked and turned into numbers without a branch per character. */
 #include <string.h>
 
+#include "base/plain.h"
+#include "column/kernels/strings/characters.h"
 #include "column/kernels/temporal/datetime.h"
 
 int64_t days_from_civil(int32_t year, int32_t month, int32_t day)
@@ -41,23 +43,12 @@ static int days_in_month(int year, int month)
     return days[month] + (month == 2 && leap);
 }
 
-/* Eight characters, the first in the lowest byte. */
-static inline uint64_t load_8(const char *text)
-{
-    uint64_t word;
-    memcpy(&word, text, sizeof word);
-#if __BYTE_ORDER__ == __ORDER_BIG_ENDIAN__
-    word = __builtin_bswap64(word);
-#endif
-    return word;
-}
-
 /* Reads eight characters that must have the shape `pattern`: a digit where it has '0', else the
  * very character. `*pairs` gets in byte i ten times digit i plus digit i + 1. `slack` per byte is
  * what may be added without reaching 128: 0x76 to a digit, 0x7f to a separator that matched. */
 static inline bool read_8(const char *text, uint64_t pattern, uint64_t slack, uint64_t *pairs)
 {
-    uint64_t digits = load_8(text) ^ pattern;
+    uint64_t digits = load_eight(text) ^ pattern;
     *pairs = digits * 10 + (digits >> 8);
     return (((digits + slack) | digits) & UINT64_C(0x8080808080808080)) == 0;
 }
@@ -67,15 +58,10 @@ static inline int pair_at(uint64_t pairs, int i)
     return (int)(pairs >> (8 * i) & 0xff);
 }
 
-static inline bool is_digit(char c)
-{
-    return (unsigned char)(c - '0') < 10;
-}
-
 /* The two digits at `text`, or -1. */
 static inline int two_digits(const char *text)
 {
-    if (!is_digit(text[0]) || !is_digit(text[1]))
+    if (!plain_is_digit(text[0]) || !plain_is_digit(text[1]))
         return -1;
     return (text[0] - '0') * 10 + (text[1] - '0');
 }
@@ -116,7 +102,7 @@ static inline size_t read_fraction(const char *text, size_t nbytes, int64_t *ns)
     int64_t unit = NS_PER_SECOND / 10;
     size_t i = 1;
     *ns = 0;
-    for (; i < nbytes && is_digit(text[i]); i++, unit /= 10)
+    for (; i < nbytes && plain_is_digit(text[i]); i++, unit /= 10)
         *ns += (text[i] - '0') * unit;
     return i > 1 ? i : 0;
 }
@@ -127,7 +113,7 @@ static inline size_t read_fraction(const char *text, size_t nbytes, int64_t *ns)
 static inline bool read_short_fraction(const char *end, size_t ndigits, int64_t *ns)
 {
     uint64_t shift = 8 * (8 - ndigits);
-    uint64_t digits = (load_8(end - 8) ^ UINT64_C(0x3030303030303030)) >> shift;
+    uint64_t digits = (load_eight(end - 8) ^ UINT64_C(0x3030303030303030)) >> shift;
     uint64_t outside = (digits + UINT64_C(0x7676767676767676)) | digits;
     uint64_t pairs = digits * 10 + (digits >> 8), even = UINT64_C(0x000000ff000000ff);
     /* Pairs 0 and 2 count millions and hundreds, 1 and 3 ten thousands and ones. */
