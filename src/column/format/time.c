@@ -4,10 +4,9 @@
 
 #include <stdio.h>
 
+#include "column/kernels/cast/number_text.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/kernels/temporal/zone.h"
-
-#define DAYS_ONLY (-1)
 
 static int64_t value_at(const struct view *view, const struct print_rows *rows, int64_t i)
 {
@@ -49,22 +48,9 @@ static size_t print_timestamp(int64_t ns, int digits, char text[64])
     return timestamp_format(ns, digits == DAYS_ONLY, digits == DAYS_ONLY ? 0 : digits, text);
 }
 
-/* Days are rounded down, so the time of day is never negative: "-1 days +23:59:59". */
 static size_t print_duration(int64_t ns, int digits, char text[64])
 {
-    long long days = ns / NS_PER_DAY - (ns % NS_PER_DAY < 0);
-    int64_t rest = ns - (ns / NS_PER_DAY) * NS_PER_DAY;
-    rest += rest < 0 ? NS_PER_DAY : 0;
-    if (digits == DAYS_ONLY)
-        return (size_t)snprintf(text, 64, "%lld days", days);
-    int seconds = (int)(rest / NS_PER_SECOND);
-    int fraction = (int)(rest % NS_PER_SECOND);
-    int n = snprintf(text, 64, "%lld days %s%02d:%02d:%02d", days, days < 0 ? "+" : "",
-                     seconds / 3600, seconds / 60 % 60, seconds % 60);
-    if (digits)
-        n += snprintf(text + n, 64 - (size_t)n, ".%0*d", digits,
-                      digits == 9 ? fraction : fraction / 1000);
-    return (size_t)n;
+    return number_format_ticks(ns, 1, digits, text);
 }
 
 typedef size_t print_function(int64_t ns, int digits, char text[64]);

@@ -120,12 +120,8 @@ dk_status wide_time_parse(struct word text, int32_t zone, int128 *ns, dk_error *
 
 static size_t format_duration(dk_type type, int64_t count, char out[WIDE_TIME_TEXT_MAX])
 {
-    char clock[NUMBER_TEXT_MAX + 1];
-    int64_t tick = type_tick_ns(type), per_day = NS_PER_DAY / tick;
-    int64_t days = (int64_t)wide_floor_divide(count, per_day);
-    clock[number_format_duration((int64_t)(count - (int128)days * per_day) * tick, clock)] = '\0';
-    return (size_t)snprintf(out, WIDE_TIME_TEXT_MAX, "%" PRId64 " days %s%.20s", days,
-                            days < 0 ? "+" : "", clock + strlen("0 days "));
+    int64_t tick = type_tick_ns(type), fraction = count % (NS_PER_SECOND / tick) * tick;
+    return number_format_ticks(count, tick, fraction % 1000 ? 9 : fraction ? 6 : 0, out);
 }
 
 size_t wide_time_format(dk_type type, int64_t count, char out[WIDE_TIME_TEXT_MAX])

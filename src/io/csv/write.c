@@ -113,23 +113,9 @@ static void put_text(struct printer *printer, const char *bytes, size_t nbytes)
 /* "-1 days +23:59:59.500000", or "-1 days" when all durations of the column are days. */
 static void put_duration(struct printer *printer, const struct field *field, int64_t count)
 {
-    int64_t tick = type_tick_ns(field->type), per_day = NS_PER_DAY / tick;
-    int64_t days = count / per_day - (count % per_day < 0);
-    int64_t rest = (count % per_day + per_day) % per_day * tick;
-    int64_t seconds = rest / NS_PER_SECOND;
-    int64_t fraction = rest % NS_PER_SECOND;
-    char text[64];
-    int length = snprintf(text, sizeof text, "%lld days", (long long)days);
-    if (!field->only_days)
-        length += snprintf(text + length, sizeof text - (size_t)length, " %s%02d:%02d:%02d",
-                           days < 0 ? "+" : "", (int)(seconds / 3600), (int)(seconds / 60 % 60),
-                           (int)(seconds % 60));
-    if (field->digits) {
-        int shown = (int)(field->digits == 9 ? fraction : fraction / 1000);
-        length +=
-            snprintf(text + length, sizeof text - (size_t)length, ".%0*d", field->digits, shown);
-    }
-    put_text(printer, text, (size_t)length);
+    char text[NUMBER_TEXT_MAX];
+    int digits = field->only_days ? DAYS_ONLY : field->digits;
+    put_text(printer, text, number_format_ticks(count, type_tick_ns(field->type), digits, text));
 }
 
 static size_t format_integer(const struct view *view, int64_t row, char out[CELL_MAX])

@@ -32,18 +32,23 @@ size_t number_format_uint64(uint64_t value, bool negative, char out[NUMBER_TEXT_
     return put_uint64(value, out + negative) + negative;
 }
 
+size_t number_format_ticks(int64_t count, int64_t tick_ns, int digits, char out[NUMBER_TEXT_MAX])
+{
+    const int64_t second = 1000000000, per_day = 86400 * second / tick_ns;
+    long long days = count / per_day - (count % per_day < 0);
+    int64_t rest = (count % per_day + per_day) % per_day * tick_ns;
+    int seconds = (int)(rest / second), fraction = (int)(rest % second);
+    if (digits == DAYS_ONLY)
+        return (size_t)snprintf(out, NUMBER_TEXT_MAX, "%lld days", days);
+    int n = snprintf(out, NUMBER_TEXT_MAX, "%lld days %s%02d:%02d:%02d", days, days < 0 ? "+" : "",
+                     seconds / 3600, seconds / 60 % 60, seconds % 60);
+    if (digits)
+        n += snprintf(out + n, NUMBER_TEXT_MAX - (size_t)n, ".%0*d", digits,
+                      digits == 9 ? fraction : fraction / 1000);
+    return (size_t)n;
+}
+
 size_t number_format_duration(int64_t ns, char out[NUMBER_TEXT_MAX])
 {
-    const int64_t second = 1000000000, day = 86400 * second;
-    int64_t days = ns / day - (ns % day < 0);
-    int64_t rest = (int64_t)((uint64_t)ns - (uint64_t)days * (uint64_t)day);
-    int64_t seconds = rest / second, fraction = rest % second;
-    int n = snprintf(out, NUMBER_TEXT_MAX, "%lld days %s%02d:%02d:%02d", (long long)days,
-                     days < 0 ? "+" : "", (int)(seconds / 3600), (int)(seconds / 60 % 60),
-                     (int)(seconds % 60));
-    if (fraction % 1000)
-        n += snprintf(out + n, NUMBER_TEXT_MAX - (size_t)n, ".%09d", (int)fraction);
-    else if (fraction)
-        n += snprintf(out + n, NUMBER_TEXT_MAX - (size_t)n, ".%06d", (int)(fraction / 1000));
-    return (size_t)n;
+    return number_format_ticks(ns, 1, ns % 1000 ? 9 : ns % 1000000000 ? 6 : 0, out);
 }

@@ -18,6 +18,10 @@ size_t number_format_uint64(uint64_t value, bool negative, char out[NUMBER_TEXT_
 /* "-1 days +23:59:53.500000": six digits behind the point, nine when needed, none when zero.
  * Source: pandas str(Timedelta). */
 size_t number_format_duration(int64_t ns, char out[NUMBER_TEXT_MAX]);
+/* A duration of `count` ticks, with 0, 6 or 9 `digits` behind the seconds, or DAYS_ONLY. Days are
+ * rounded down, so the time of day is never negative: "-1 days +23:59:59". */
+#define DAYS_ONLY (-1)
+size_t number_format_ticks(int64_t count, int64_t tick_ns, int digits, char out[NUMBER_TEXT_MAX]);
 
 /* Digits with an optional sign, point and exponent, and with blanks around, as the nearest double.
  */
