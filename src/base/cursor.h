@@ -99,4 +99,18 @@ static inline const char *cursor_text(struct cursor *cursor)
     return text;
 }
 
+/* A count of things of which each takes `least` bytes or more. */
+static inline size_t cursor_count(struct cursor *in, size_t least)
+{
+    size_t count = cursor_u32(in);
+    in->overrun |= count > cursor_left(in) / least;
+    return in->overrun ? 0 : count;
+}
+
+static inline int64_t cursor_zigzag(struct cursor *in)
+{
+    uint64_t value = cursor_varint(in);
+    return (int64_t)(value >> 1) ^ -(int64_t)(value & 1);
+}
+
 #endif

@@ -59,4 +59,11 @@ static inline void writer_text(struct writer *writer, const char *text)
         writer_put(writer, text, nbytes + 1);
 }
 
+static inline void writer_varint(struct writer *out, uint64_t value)
+{
+    for (; value > 0x7f; value >>= 7)
+        writer_u8(out, (uint8_t)(value | 0x80));
+    writer_u8(out, (uint8_t)value);
+}
+
 #endif

@@ -153,3 +153,10 @@ dk_status index_names_repair(struct arena *arena, struct stored_names names, str
                ? rewrite(arena, &mentions, levels, pandas)
                : DK_OK;
 }
+
+const char *index_name_shown(const char *stored)
+{
+    bool is_made =
+        stored && (strcmp(stored, "__null_dask_index__") == 0 || index_name_is_generated(stored));
+    return is_made ? NULL : stored;
+}

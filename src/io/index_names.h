@@ -25,4 +25,7 @@ dk_status index_names_repair(struct arena *arena, struct stored_names names,
 
 bool index_name_is_generated(const char *name);
 
+/* NULL for the names under which pandas and Dask store an index without one. */
+const char *index_name_shown(const char *stored);
+
 #endif

@@ -7,6 +7,7 @@
 #include "column/table.h"
 #include "io/arrow/import.h"
 #include "io/csv/name_map.h"
+#include "io/index_names.h"
 #include "io/ipc/batch.h"
 #include "io/ipc/labels.h"
 #include "io/ipc/nested.h"
@@ -293,13 +294,6 @@ static dk_status find_columns(struct ipc_plan *plan, struct ipc_column **out, dk
 
 /* ---- labels ---- */
 
-static const char *public_name(const char *name)
-{
-    bool is_made = name && (strcmp(name, "__null_dask_index__") == 0 ||
-                            strncmp(name, "__index_level_", 14) == 0);
-    return is_made ? NULL : name;
-}
-
 /* Rows of a file are numbered on through its partitions. Where each file is one, and begins with 0,
  * nobody has to do it. */
 static dk_status number_rows(struct ipc_plan *plan, bool is_new, struct ipc_column *room)
@@ -386,7 +380,7 @@ static dk_status find_labels(struct ipc_plan *plan, const dk_arrow_options *opti
                    ? DK_OK
                    : error_nomem(err);
     plan->labels = field ? (int32_t)(field - schema->fields) : plan->ncolumns++;
-    plan->labels_name = field && options->index ? field->name : public_name(labels.name);
+    plan->labels_name = field && options->index ? field->name : index_name_shown(labels.name);
     if (!field) {
         columns[plan->labels] = (struct ipc_column){.name = wanted, .type = DK_INT64};
         DK_TRY(find_type(plan, &columns[plan->labels], err));

@@ -49,14 +49,6 @@ dk_status ipc_source_put(const struct source *self, struct writer *out, dk_error
 
 /* ---- in ---- */
 
-/* A count of things of which each takes `least` bytes or more. */
-static size_t get_count(struct cursor *in, size_t least)
-{
-    size_t count = cursor_u32(in);
-    in->overrun |= count > cursor_left(in) / least;
-    return in->overrun ? 0 : count;
-}
-
 static dk_status get_text(struct ipc_plan *plan, struct cursor *in, const char **out)
 {
     const char *text = cursor_text(in);
@@ -68,7 +60,7 @@ static dk_status get_columns(struct ipc_plan *plan, struct cursor *in)
 {
     plan->labels = (int32_t)cursor_u32(in);
     DK_TRY(get_text(plan, in, &plan->labels_name));
-    size_t count = get_count(in, 12);
+    size_t count = cursor_count(in, 12);
     struct ipc_column *columns = arena_calloc(&plan->arena, count * sizeof(*columns));
     if (!columns)
         return DK_ENOMEM;
@@ -103,7 +95,7 @@ static dk_status get_file(struct ipc_plan *plan, struct cursor *in, int32_t numb
     file->has_range_index = cursor_u8(in) == 1;
     in->overrun |=
         file->has_range_index && (plan->labels < 0 || plan->columns[plan->labels].type != DK_INT64);
-    size_t count = get_count(in, 16);
+    size_t count = cursor_count(in, 16);
     file->first_partition = (int32_t)partitions->count;
     file->npartitions = (int32_t)count;
     in->overrun |= !file->file.path || file->file.nbytes < 0 || !count ||
@@ -119,7 +111,7 @@ static dk_status get_file(struct ipc_plan *plan, struct cursor *in, int32_t numb
 
 static dk_status get_files(struct ipc_plan *plan, struct cursor *in, struct vector *partitions)
 {
-    size_t count = get_count(in, 40);
+    size_t count = cursor_count(in, 40);
     plan->files = arena_calloc(&plan->arena, count * sizeof(*plan->files));
     if (!plan->files)
         return DK_ENOMEM;

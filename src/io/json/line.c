@@ -1,6 +1,7 @@
 #include "io/json/line.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/utf8.h"
@@ -288,4 +289,34 @@ bool json_is_valid(const char *bytes, size_t nbytes)
         return false;
     pass_blanks(&line);
     return line.at == line.end;
+}
+
+struct json_line json_items(struct json_value value)
+{
+    return (struct json_line){.at = value.text,
+                              .end = value.text + (value.kind == JSON_NESTED ? value.nbytes : 0)};
+}
+
+struct json_value json_member(struct json_value object, const char *name)
+{
+    struct json_value key, value;
+    for (struct json_line members = json_items(object); json_line_next(&members, &key, &value);) {
+        if (json_is_text(&key, name))
+            return value;
+    }
+    return (struct json_value){.text = "", .kind = JSON_NULL};
+}
+
+bool json_is_text(const struct json_value *value, const char *wanted)
+{
+    return value->kind == JSON_TEXT && value->nbytes == strlen(wanted) &&
+           memcmp(value->text, wanted, value->nbytes) == 0;
+}
+
+int64_t json_integer(struct json_value value)
+{
+    char digits[24] = {0};
+    if (value.kind == JSON_NUMBER && value.nbytes < sizeof(digits))
+        memcpy(digits, value.text, value.nbytes);
+    return strtoll(digits, NULL, 10);
 }

@@ -33,6 +33,15 @@ bool json_line_next(struct json_line *line, struct json_value *name, struct json
 /* The same for the values of an array. */
 bool json_list_next(struct json_line *list, struct json_value *value);
 
+/* The inside of an object or array, for these two; empty for other values. */
+struct json_line json_items(struct json_value value);
+/* Null if it is missing, or `object` is none. */
+struct json_value json_member(struct json_value object, const char *name);
+/* Escapes are not looked into. */
+bool json_is_text(const struct json_value *value, const char *wanted);
+/* 0 if it is no number. */
+int64_t json_integer(struct json_value value);
+
 /* Appends a text without its escapes. Half a surrogate pair becomes U+FFFD. False: an escape is
  * none.
  */

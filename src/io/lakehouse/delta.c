@@ -81,9 +81,9 @@ static bool has_key_folder(struct replay *replay, const char *path, struct json_
 static const char *doubt_of_add(struct replay *replay, struct json_value add, const char *name)
 {
     struct json_value key, value;
-    if (lake_member(add, "deletionVector").kind != JSON_NULL)
+    if (json_member(add, "deletionVector").kind != JSON_NULL)
         return "deletion vectors hide some of the rows";
-    struct json_line values = lake_items(lake_member(add, "partitionValues"));
+    struct json_line values = json_items(json_member(add, "partitionValues"));
     while (json_line_next(&values, &key, &value)) {
         if (!has_key_folder(replay, name, key, value))
             return "its partition values are not those of its folders";
@@ -93,10 +93,10 @@ static const char *doubt_of_add(struct replay *replay, struct json_value add, co
 
 static void apply_file(struct replay *replay, struct json_value file, bool is_added)
 {
-    const char *name = decoded(replay, unescaped(replay, lake_member(file, "path"))).bytes;
+    const char *name = decoded(replay, unescaped(replay, json_member(file, "path"))).bytes;
     const struct file_action action = {.name = name,
                                        .version = replay->version,
-                                       .nbytes = lake_integer(lake_member(file, "size")),
+                                       .nbytes = lake_integer(json_member(file, "size")),
                                        .is_added = is_added,
                                        .doubt = is_added ? doubt_of_add(replay, file, name) : NULL};
     replay->is_out_of_memory |= vector_append(&replay->actions, &action, 1) != DK_OK;
@@ -109,9 +109,9 @@ static const char *doubt_of_protocol(struct json_value protocol)
                                         "typeWidening",       "v2Checkpoint",    "variantType",
                                         "vacuumProtocolCheck"};
     struct json_value feature;
-    int64_t version = lake_integer(lake_member(protocol, "minReaderVersion"));
+    int64_t version = lake_integer(json_member(protocol, "minReaderVersion"));
     bool is_known = version >= 1 && version <= 3;
-    struct json_line features = lake_items(lake_member(protocol, "readerFeatures"));
+    struct json_line features = json_items(json_member(protocol, "readerFeatures"));
     while (is_known && json_list_next(&features, &feature)) {
         is_known = false;
         for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
@@ -145,19 +145,19 @@ static void apply_metadata(struct replay *replay, struct json_value metadata)
 {
     struct json_value field;
     struct vector names;
-    struct word string = unescaped(replay, lake_member(metadata, "schemaString"));
+    struct word string = unescaped(replay, json_member(metadata, "schemaString"));
     struct json_value schema = lake_object(string.bytes, string.nbytes);
-    struct json_line fields = lake_items(lake_member(schema, "fields"));
+    struct json_line fields = json_items(json_member(schema, "fields"));
     vector_init(&names, replay->arena->memory, sizeof(struct token));
     while (json_list_next(&fields, &field)) {
-        struct json_value name = lake_member(field, "name");
+        struct json_value name = json_member(field, "name");
         struct token token = token_of(name.text, name.nbytes);
         replay->is_out_of_memory |= vector_append(&names, &token, 1) != DK_OK;
     }
     replay->is_damaged |= fields.fault != NULL;
     replace_columns(replay, names);
     struct json_value mode =
-        lake_member(lake_member(metadata, "configuration"), "delta.columnMapping.mode");
+        json_member(json_member(metadata, "configuration"), "delta.columnMapping.mode");
     bool is_mapped = mode.kind != JSON_NULL && !lake_equals(mode, "none");
     replay->metadata_doubt = is_mapped ? "it uses column mapping" : NULL;
 }
@@ -166,7 +166,7 @@ static void apply_line(void *self, const char *line, size_t nbytes)
 {
     struct replay *replay = self;
     struct json_value name, action;
-    struct json_line members = lake_items(lake_object(line, nbytes));
+    struct json_line members = json_items(lake_object(line, nbytes));
     while (json_line_next(&members, &name, &action)) {
         if (action.kind == JSON_NULL)
             continue;

@@ -65,10 +65,6 @@ dk_status lake_read_log(struct arena *arena, const struct data_file *files, size
 
 /* One line of JSON; null unless it is a valid object. */
 struct json_value lake_object(const char *text, size_t nbytes);
-/* For json_line_next() or json_list_next(). */
-struct json_line lake_items(struct json_value value);
-/* Null if it is missing, or `object` is none. */
-struct json_value lake_member(struct json_value object, const char *name);
 bool lake_equals(struct json_value value, const char *text);
 /* Of digits, in quotes or not; else -1. */
 int64_t lake_integer(struct json_value value);

@@ -35,10 +35,10 @@ static int64_t moved_version_of(const char *name)
 
 static struct json_value current_snapshot(struct json_value metadata)
 {
-    struct json_value snapshot, wanted = lake_member(metadata, "current-snapshot-id");
-    struct json_line snapshots = lake_items(lake_member(metadata, "snapshots"));
+    struct json_value snapshot, wanted = json_member(metadata, "current-snapshot-id");
+    struct json_line snapshots = json_items(json_member(metadata, "snapshots"));
     while (json_list_next(&snapshots, &snapshot)) {
-        struct json_value id = lake_member(snapshot, "snapshot-id");
+        struct json_value id = json_member(snapshot, "snapshot-id");
         if (id.nbytes == wanted.nbytes && memcmp(id.text, wanted.text, id.nbytes) == 0)
             return snapshot;
     }
@@ -49,7 +49,7 @@ static struct json_value current_snapshot(struct json_value metadata)
 
 static bool have_same(struct json_value a, struct json_value b, const char *name)
 {
-    struct json_value left = lake_member(a, name), right = lake_member(b, name);
+    struct json_value left = json_member(a, name), right = json_member(b, name);
     return left.nbytes == right.nbytes && memcmp(left.text, right.text, left.nbytes) == 0;
 }
 
@@ -58,7 +58,7 @@ static bool have_same(struct json_value a, struct json_value b, const char *name
 static bool find_field(struct json_value fields, struct json_line *next, struct json_value wanted,
                        struct json_value *out)
 {
-    for (int round = 0; round < 2; round++, *next = lake_items(fields)) {
+    for (int round = 0; round < 2; round++, *next = json_items(fields)) {
         while (json_list_next(next, out)) {
             if (have_same(*out, wanted, "id"))
                 return true;
@@ -71,17 +71,17 @@ static bool find_field(struct json_value fields, struct json_line *next, struct 
 static bool is_kept(struct json_value old, struct json_value now, int32_t depth)
 {
     static const char *const parts[] = {"element", "key", "value"};
-    struct json_value field, same, fields = lake_member(now, "fields");
+    struct json_value field, same, fields = json_member(now, "fields");
     if (old.kind != JSON_NESTED || depth == DEPTH_MAX)
         return old.kind != JSON_NESTED;
     for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++) {
-        if (!is_kept(lake_member(old, parts[i]), lake_member(now, parts[i]), depth + 1))
+        if (!is_kept(json_member(old, parts[i]), json_member(now, parts[i]), depth + 1))
             return false;
     }
-    struct json_line next = lake_items(fields), olds = lake_items(lake_member(old, "fields"));
+    struct json_line next = json_items(fields), olds = json_items(json_member(old, "fields"));
     while (json_list_next(&olds, &field)) {
         if (!find_field(fields, &next, field, &same) || !have_same(field, same, "name") ||
-            !is_kept(lake_member(field, "type"), lake_member(same, "type"), depth + 1))
+            !is_kept(json_member(field, "type"), json_member(same, "type"), depth + 1))
             return false;
     }
     return true;
@@ -102,10 +102,10 @@ static bool has_initial_default(struct json_value schema)
  * removed leaves a gap. */
 static bool has_only_gained_fields(struct json_value metadata)
 {
-    struct json_value schema, current = lake_object("", 0), all = lake_member(metadata, "schemas");
-    int64_t count = 0, last = -1, wanted = lake_integer(lake_member(metadata, "current-schema-id"));
-    for (struct json_line schemas = lake_items(all); json_list_next(&schemas, &schema); count++) {
-        int64_t id = lake_integer(lake_member(schema, "schema-id"));
+    struct json_value schema, current = lake_object("", 0), all = json_member(metadata, "schemas");
+    int64_t count = 0, last = -1, wanted = lake_integer(json_member(metadata, "current-schema-id"));
+    for (struct json_line schemas = json_items(all); json_list_next(&schemas, &schema); count++) {
+        int64_t id = lake_integer(json_member(schema, "schema-id"));
         last = id > last ? id : last;
         current = id == wanted ? schema : current;
     }
@@ -113,7 +113,7 @@ static bool has_only_gained_fields(struct json_value metadata)
         return wanted == 0;
     if (last != count - 1 || current.kind == JSON_NULL || has_initial_default(current))
         return false;
-    for (struct json_line schemas = lake_items(all); json_list_next(&schemas, &schema);) {
+    for (struct json_line schemas = json_items(all); json_list_next(&schemas, &schema);) {
         if (!is_kept(schema, current, 0))
             return false;
     }
@@ -125,16 +125,16 @@ static bool has_only_gained_fields(struct json_value metadata)
 const char *iceberg_doubt(const char *text, size_t nbytes, int64_t nfiles, int64_t nbytes_files)
 {
     struct json_value metadata = lake_object(text, nbytes);
-    int64_t version = lake_integer(lake_member(metadata, "format-version"));
+    int64_t version = lake_integer(json_member(metadata, "format-version"));
     if (version < 1 || version > 3)
         return "its metadata is compressed, damaged or of an unknown version";
     struct json_value snapshot = current_snapshot(metadata);
     if (snapshot.kind == JSON_NULL)
         return OTHER_FILES;
-    struct json_value summary = lake_member(snapshot, "summary");
-    int64_t ndata = lake_integer(lake_member(summary, "total-data-files"));
-    int64_t ndeletes = lake_integer(lake_member(summary, "total-delete-files"));
-    int64_t nbytes_data = lake_integer(lake_member(summary, "total-files-size"));
+    struct json_value summary = json_member(snapshot, "summary");
+    int64_t ndata = lake_integer(json_member(summary, "total-data-files"));
+    int64_t ndeletes = lake_integer(json_member(summary, "total-delete-files"));
+    int64_t nbytes_data = lake_integer(json_member(summary, "total-files-size"));
     if (ndata < 0 || ndeletes < 0 || nbytes_data < 0)
         return "its current snapshot does not count its files";
     if (ndeletes)

@@ -258,22 +258,6 @@ struct json_value lake_object(const char *text, size_t nbytes)
                          : (struct json_value){text, (uint32_t)nbytes, JSON_NESTED, false};
 }
 
-struct json_line lake_items(struct json_value value)
-{
-    return (struct json_line){.at = value.text,
-                              .end = value.text + (value.kind == JSON_NESTED ? value.nbytes : 0)};
-}
-
-struct json_value lake_member(struct json_value object, const char *name)
-{
-    struct json_value key, value;
-    for (struct json_line members = lake_items(object); json_line_next(&members, &key, &value);) {
-        if (lake_equals(key, name))
-            return value;
-    }
-    return json_null;
-}
-
 bool lake_equals(struct json_value value, const char *text)
 {
     return value.nbytes == strlen(text) && memcmp(value.text, text, value.nbytes) == 0;

@@ -3,6 +3,7 @@
 
 #include "column/kernels/cast/unite.h"
 #include "io/csv/name_map.h"
+#include "io/index_names.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/int96.h"
 #include "io/parquet/nested.h"
@@ -59,14 +60,6 @@ static struct parquet_column *find_column(const struct found *found, const char 
 {
     int64_t place = name_map_get(&found->places, name);
     return place ? column_at(found, (size_t)place - 1) : NULL;
-}
-
-/* pandas and Dask give an index without a name one in the file. */
-static const char *public_name(const char *name)
-{
-    bool is_made = name && (strcmp(name, "__null_dask_index__") == 0 ||
-                            strncmp(name, "__index_level_", 14) == 0);
-    return is_made ? NULL : name;
 }
 
 /* ---- types ---- */
@@ -157,7 +150,7 @@ static bool tell_left_out(const struct parquet_source *source, const dk_warnings
         const char *name = footer->fields[i].element->name;
         bool is_index = footer->labels.ncolumns == 1 && strcmp(name, footer->labels.column) == 0;
         if (parquet_footer_find(first, name, i) ||
-            (is_index && (!public_name(name) || found->indexed != found->lead)))
+            (is_index && (!index_name_shown(name) || found->indexed != found->lead)))
             continue;
         warnings_tell(warnings,
                       "%s: column '%s' is left out, as the first file, %s, does not have it: name "
@@ -378,7 +371,7 @@ static dk_status find_labels(struct parquet_source *source, struct found *found,
     } else if (!options->index_off && known->ncolumns == 1 &&
                !is_among(options->columns, known->column)) {
         column = find_column(found, known->column);
-        source->labels_name = public_name(known->name);
+        source->labels_name = index_name_shown(known->name);
     }
     if (column)
         DK_TRY(unite_ranges(source, column, err));
@@ -401,8 +394,8 @@ const struct parquet_field *parquet_field_of(const struct parquet_footer *footer
     const struct parquet_labels *index = &footer->labels;
     if (!footer->nrows)
         return NULL; /* its types do not count */
-    if (field || !column->is_index || index->ncolumns != 1 || public_name(index->column) ||
-        public_name(column->name))
+    if (field || !column->is_index || index->ncolumns != 1 || index_name_shown(index->column) ||
+        index_name_shown(column->name))
         return field;
     return parquet_footer_find(footer, index->column, column->at);
 }

@@ -45,7 +45,7 @@ void parquet_deleted_put(const struct parquet_deleted *deleted, struct writer *o
 {
     writer_u64(out, (uint64_t)deleted->count);
     for (int64_t i = 0, last = 0; i < deleted->count; last = deleted->positions[i++])
-        parquet_put_varint(out, (uint64_t)(deleted->positions[i] - last));
+        writer_varint(out, (uint64_t)(deleted->positions[i] - last));
 }
 
 dk_status parquet_deleted_get(struct arena *arena, struct cursor *in, int64_t nrows,

@@ -12,12 +12,6 @@ struct deltas {
     uint64_t value; /* the last one */
 };
 
-static uint64_t take_zigzag(struct cursor *in)
-{
-    uint64_t value = cursor_varint(in);
-    return value >> 1 ^ (0 - (value & 1));
-}
-
 /* Number `i` of those that are packed into `width` bits each. Bytes behind them are readable. */
 static uint64_t unpack(const char *bytes, uint64_t i, unsigned width)
 {
@@ -51,7 +45,7 @@ static bool take_part(struct deltas *deltas, uint64_t least, unsigned width)
 
 static bool take_block(struct deltas *deltas)
 {
-    uint64_t least = take_zigzag(deltas->in);
+    uint64_t least = (uint64_t)cursor_zigzag(deltas->in);
     const char *widths = cursor_skip(deltas->in, deltas->nparts);
     if (!widths)
         return false;
@@ -66,7 +60,7 @@ dk_status parquet_deltas_take(struct cursor *in, struct memory *memory, int64_t 
                               struct parquet_buffer *to, int64_t *count)
 {
     uint64_t nblock = cursor_varint(in), nparts = cursor_varint(in), total = cursor_varint(in);
-    struct deltas deltas = {.in = in, .nparts = nparts, .value = take_zigzag(in)};
+    struct deltas deltas = {.in = in, .nparts = nparts, .value = (uint64_t)cursor_zigzag(in)};
     if (in->overrun || !nparts || nblock > BLOCK_VALUES_MAX || nblock % nparts ||
         nblock / nparts % 8 || !nblock || total > (uint64_t)most ||
         total / nblock > cursor_left(in) / (1 + nparts))

@@ -1,6 +1,5 @@
 /* What pandas writes beside the columns, as an object in JSON: which columns were the index, and
  * which types Parquet does not have. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -24,22 +23,11 @@ struct reading {
     struct text text;
 };
 
-static bool is_text(const struct json_value *value, const char *wanted)
-{
-    return value->kind == JSON_TEXT && value->nbytes == strlen(wanted) &&
-           memcmp(value->text, wanted, value->nbytes) == 0;
-}
-
 static bool begins_with(const struct json_value *value, const char *wanted)
 {
     size_t length = strlen(wanted);
     return value->kind == JSON_TEXT && value->nbytes >= length &&
            memcmp(value->text, wanted, length) == 0;
-}
-
-static struct json_line open_nested(const struct json_value *value)
-{
-    return (struct json_line){.at = value->text, .end = value->text + value->nbytes};
 }
 
 /* The text without its escapes, until the next call; NULL: it is none, or there is no memory. */
@@ -62,30 +50,22 @@ static dk_status keep_text(struct reading *reading, const struct json_value *val
 
 /* ---- the index ---- */
 
-static int64_t read_int(const struct json_value *value)
-{
-    char digits[24] = {0};
-    if (value->kind == JSON_NUMBER && value->nbytes < sizeof(digits))
-        memcpy(digits, value->text, value->nbytes);
-    return strtoll(digits, NULL, 10);
-}
-
 /* Rows that are numbered: {"kind": "range", "name": null, "start": 0, "stop": 3, "step": 1}. */
 static dk_status read_range(struct reading *reading, const struct json_value *range)
 {
     struct parquet_labels *labels = &reading->footer->labels;
     int64_t stop = 0;
-    struct json_line line = open_nested(range);
+    struct json_line line = json_items(*range);
     labels->are_counted = true;
     struct json_value name, value;
     while (json_line_next(&line, &name, &value)) {
-        if (is_text(&name, "start"))
-            labels->first = read_int(&value);
-        else if (is_text(&name, "stop"))
-            stop = read_int(&value);
-        else if (is_text(&name, "step"))
-            labels->step = read_int(&value);
-        else if (is_text(&name, "name"))
+        if (json_is_text(&name, "start"))
+            labels->first = json_integer(value);
+        else if (json_is_text(&name, "stop"))
+            stop = json_integer(value);
+        else if (json_is_text(&name, "step"))
+            labels->step = json_integer(value);
+        else if (json_is_text(&name, "name"))
             DK_TRY(keep_text(reading, &value, &labels->name));
     }
     /* Who wrote other rows since then kept what pandas had said. */
@@ -100,7 +80,7 @@ static dk_status read_range(struct reading *reading, const struct json_value *ra
 static dk_status read_index(struct reading *reading, const struct json_value *columns)
 {
     struct parquet_labels *labels = &reading->footer->labels;
-    struct json_line list = open_nested(columns);
+    struct json_line list = json_items(*columns);
     struct json_value value;
     while (json_list_next(&list, &value)) {
         if (value.kind == JSON_NESTED) {
@@ -123,22 +103,10 @@ static int64_t unit_of(const struct json_value *type)
     } units[] = {
         {"timedelta64[s]", 1000000000}, {"timedelta64[ms]", 1000000}, {"timedelta64[us]", 1000}};
     for (size_t i = 0; i < sizeof(units) / sizeof(*units); i++) {
-        if (is_text(type, units[i].name))
+        if (json_is_text(type, units[i].name))
             return units[i].ns;
     }
     return 1;
-}
-
-/* What the metadata of a column call `wanted`; JSON_NULL: nothing. */
-static struct json_value find_in(const struct json_value *metadata, const char *wanted)
-{
-    struct json_line line = open_nested(metadata);
-    struct json_value name, value;
-    while (metadata->kind == JSON_NESTED && json_line_next(&line, &name, &value)) {
-        if (is_text(&name, wanted))
-            return value;
-    }
-    return (struct json_value){.kind = JSON_NULL};
 }
 
 /* Durations are plain numbers in Parquet, and categories texts. */
@@ -151,9 +119,9 @@ static dk_status describe(struct reading *reading, struct parquet_element *eleme
         element->is_duration = true;
         element->unit_ns = unit_of(&column->numpy_type);
     }
-    if (is_text(&column->pandas_type, "categorical") && element->physical == PARQUET_BYTES) {
+    if (json_is_text(&column->pandas_type, "categorical") && element->physical == PARQUET_BYTES) {
         element->is_category = true;
-        element->is_ordered = find_in(&column->metadata, "ordered").kind == JSON_TRUE;
+        element->is_ordered = json_member(column->metadata, "ordered").kind == JSON_TRUE;
     }
     if (is_plain && begins_with(&column->numpy_type, "period["))
         DK_TRY(keep_text(reading, &column->numpy_type, &element->period));
@@ -161,7 +129,7 @@ static dk_status describe(struct reading *reading, struct parquet_element *eleme
         element->is_nullable =
             pandas_dtype_has_na(column->numpy_type.text, column->numpy_type.nbytes);
     if (element->zone) { /* Parquet only says that times are of UTC */
-        struct json_value name = find_in(&column->metadata, "timezone");
+        struct json_value name = json_member(column->metadata, "timezone");
         int32_t zone = name.kind == JSON_TEXT ? zone_called(name.text, name.nbytes) : 0;
         element->zone = zone ? zone : element->zone;
         element->has_unknown_zone |= !zone && name.kind == JSON_TEXT;
@@ -173,19 +141,19 @@ static dk_status read_column(struct reading *reading, const struct json_value *o
                              int32_t place)
 {
     struct parquet_footer *footer = reading->footer;
-    struct json_line line = open_nested(object);
+    struct json_line line = json_items(*object);
     struct json_value name, value;
     struct described column = {0};
-    while (object->kind == JSON_NESTED && json_line_next(&line, &name, &value)) {
-        if (is_text(&name, "name"))
+    while (json_line_next(&line, &name, &value)) {
+        if (json_is_text(&name, "name"))
             column.name = value;
-        else if (is_text(&name, "field_name"))
+        else if (json_is_text(&name, "field_name"))
             column.field = value;
-        else if (is_text(&name, "pandas_type"))
+        else if (json_is_text(&name, "pandas_type"))
             column.pandas_type = value;
-        else if (is_text(&name, "numpy_type"))
+        else if (json_is_text(&name, "numpy_type"))
             column.numpy_type = value;
-        else if (is_text(&name, "metadata"))
+        else if (json_is_text(&name, "metadata"))
             column.metadata = value;
     }
     const char *field_name = read_text(reading, &column.field);
@@ -201,7 +169,7 @@ static dk_status read_column(struct reading *reading, const struct json_value *o
 
 static dk_status read_columns(struct reading *reading, const struct json_value *columns)
 {
-    struct json_line list = open_nested(columns);
+    struct json_line list = json_items(*columns);
     struct json_value value;
     for (int32_t place = 0; json_list_next(&list, &value); place++)
         DK_TRY(read_column(reading, &value, place));
@@ -219,9 +187,9 @@ dk_status parquet_pandas_read(struct parquet_footer *footer, struct parquet_byte
     struct json_line line = {.at = pandas.data, .end = pandas.data + pandas.nbytes};
     text_init(&reading.text, footer->arena.memory);
     while (status == DK_OK && json_line_next(&line, &name, &value)) {
-        if (is_text(&name, "index_columns") && value.kind == JSON_NESTED)
+        if (json_is_text(&name, "index_columns") && value.kind == JSON_NESTED)
             status = read_index(&reading, &value);
-        else if (is_text(&name, "columns") && value.kind == JSON_NESTED)
+        else if (json_is_text(&name, "columns") && value.kind == JSON_NESTED)
             status = read_columns(&reading, &value);
     }
     text_deinit(&reading.text);

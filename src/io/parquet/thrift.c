@@ -9,19 +9,13 @@ static void mark_damaged(struct cursor *in)
     in->at = in->end;
 }
 
-static int64_t take_zigzag(struct cursor *in)
-{
-    uint64_t value = cursor_varint(in);
-    return (int64_t)(value >> 1) ^ -(int64_t)(value & 1);
-}
-
 bool thrift_next(struct cursor *in, struct thrift_field *field)
 {
     uint8_t byte = cursor_u8(in);
     field->type = (enum thrift_type)(byte & 15);
     if (field->type == THRIFT_STOP || in->overrun)
         return false;
-    int64_t id = byte >> 4 ? field->id + (byte >> 4) : take_zigzag(in);
+    int64_t id = byte >> 4 ? field->id + (byte >> 4) : cursor_zigzag(in);
     if (id < 0 || id > INT16_MAX || field->type > THRIFT_STRUCT)
         mark_damaged(in);
     field->id = (int32_t)id;
@@ -33,7 +27,7 @@ int64_t thrift_int(struct cursor *in, const struct thrift_field *field)
     if (field->type == THRIFT_BYTE)
         return (int8_t)cursor_u8(in);
     if (field->type >= THRIFT_I16 && field->type <= THRIFT_I64)
-        return take_zigzag(in);
+        return cursor_zigzag(in);
     mark_damaged(in);
     return 0;
 }

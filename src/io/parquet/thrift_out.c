@@ -1,17 +1,8 @@
 #include "io/parquet/thrift_out.h"
 
-static void put_varint(struct thrift_out *out, uint64_t value)
-{
-    while (value > 0x7f) {
-        writer_u8(out->bytes, (uint8_t)(value | 0x80));
-        value >>= 7;
-    }
-    writer_u8(out->bytes, (uint8_t)value);
-}
-
 void thrift_add_int(struct thrift_out *out, int64_t value)
 {
-    put_varint(out, (uint64_t)value << 1 ^ (uint64_t)(value >> 63));
+    writer_varint(out->bytes, (uint64_t)value << 1 ^ (uint64_t)(value >> 63));
 }
 
 static void put_field(struct thrift_out *out, int32_t field, enum thrift_type type)
@@ -49,7 +40,7 @@ void thrift_put_bool(struct thrift_out *out, int32_t field, bool value)
 
 void thrift_add_binary(struct thrift_out *out, const void *bytes, size_t nbytes)
 {
-    put_varint(out, nbytes);
+    writer_varint(out->bytes, nbytes);
     if (nbytes)
         writer_put(out->bytes, bytes, nbytes);
 }
@@ -88,5 +79,5 @@ void thrift_put_list(struct thrift_out *out, int32_t field, enum thrift_type typ
     put_field(out, field, THRIFT_LIST);
     writer_u8(out->bytes, (uint8_t)((count < 15 ? count << 4 : 0xf0u) | (unsigned)type));
     if (count >= 15)
-        put_varint(out, count);
+        writer_varint(out->bytes, count);
 }

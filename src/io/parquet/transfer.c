@@ -96,15 +96,6 @@ dk_status parquet_source_put(const struct source *self, struct writer *out, dk_e
 
 /* ---- in ---- */
 
-/* A count of things of which each takes `least` bytes or more. */
-static size_t get_count(struct cursor *in, size_t least)
-{
-    size_t count = cursor_u32(in);
-    if (count > cursor_left(in) / least)
-        in->overrun = true;
-    return in->overrun ? 0 : count;
-}
-
 static dk_status get_text(struct parquet_source *source, struct cursor *in, const char **out)
 {
     const char *text = cursor_text(in);
@@ -134,7 +125,7 @@ static dk_status get_words(struct parquet_source *source, struct cursor *in,
     column->key = (int32_t)cursor_u32(in);
     in->overrun |= column->key < 0 || column->key >= source->nkeys;
     bool is_ordered = cursor_u8(in) == 1;
-    size_t count = get_count(in, 4);
+    size_t count = cursor_count(in, 4);
     vec_init(&words, source->memory,
              column->type == DK_CATEGORY ? DK_TEXT : type_plain(column->type));
     dk_status status = vec_reserve(&words, 1);
@@ -197,7 +188,7 @@ static dk_status get_columns(struct parquet_source *source, struct cursor *in)
     source->labels = (int32_t)cursor_u32(in);
     DK_TRY(get_text(source, in, &source->labels_name));
     source->is_ordered = cursor_u8(in) == 1;
-    size_t nkeys = cursor_u32(in), count = get_count(in, 10);
+    size_t nkeys = cursor_u32(in), count = cursor_count(in, 10);
     struct parquet_column *columns = arena_calloc(&source->arena, count * sizeof(*columns));
     in->overrun |= nkeys > (source->snapshot ? count : 64) || source->labels < -1 ||
                    source->labels >= (int64_t)count;
@@ -229,7 +220,7 @@ static bool fits_columns(const struct parquet_source *source, const struct parqu
 static dk_status get_partitions(struct cursor *in, int32_t number, struct parquet_file *file,
                                 struct vector *partitions)
 {
-    size_t count = get_count(in, 16);
+    size_t count = cursor_count(in, 16);
     file->first_partition = (int32_t)partitions->count;
     file->npartitions = (int32_t)count;
     in->overrun |= !count || partitions->count + count > NPARTITIONS_MAX;
@@ -272,7 +263,7 @@ static dk_status get_file(struct parquet_source *source, struct cursor *in, int3
 static dk_status get_files(struct parquet_source *source, struct cursor *in,
                            struct vector *partitions)
 {
-    size_t count = get_count(in, 40);
+    size_t count = cursor_count(in, 40);
     source->files = arena_calloc(&source->arena, count * sizeof(*source->files));
     if (!source->files)
         return DK_ENOMEM;

@@ -156,7 +156,6 @@ dk_status parquet_encode_page(struct parquet_encoder *encoder, const struct view
  * null. */
 void parquet_encode_values(struct parquet_encoder *encoder, const struct view *page, int64_t first,
                            const uint8_t *there, int64_t nthere);
-void parquet_put_varint(struct writer *out, uint64_t value);
 /* Finds the least and the greatest value; they are not known if there is none, or if it is long.
  * (write_bounds.c) */
 void parquet_find_bounds(const struct view *rows, struct parquet_bounds *out);

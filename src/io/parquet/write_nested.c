@@ -188,7 +188,7 @@ static void put_levels(struct writer *out, const uint8_t *levels, int64_t count,
     size_t at = out->bytes.count, width = 32 - (size_t)__builtin_clz(max);
     bool is_run = memcmp(levels, levels + 1, (size_t)count - 1) == 0;
     writer_u32(out, 0);
-    parquet_put_varint(out, is_run ? (uint64_t)count << 1 : (uint64_t)(count + 7) / 8 << 1 | 1);
+    writer_varint(out, is_run ? (uint64_t)count << 1 : (uint64_t)(count + 7) / 8 << 1 | 1);
     if (is_run)
         writer_u8(out, levels[0]);
     for (int64_t first = 0; !is_run && first < count; first += 8) {

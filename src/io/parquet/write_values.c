@@ -59,20 +59,13 @@ static int64_t find_there(const struct view *rows, uint8_t *there)
     return count;
 }
 
-void parquet_put_varint(struct writer *out, uint64_t value)
-{
-    for (; value > 0x7f; value >>= 7)
-        writer_u8(out, (uint8_t)(value | 0x80));
-    writer_u8(out, (uint8_t)value);
-}
-
 /* One run if all rows have a value; else their bits, in groups of eight. */
 static void put_levels(struct writer *out, const uint8_t *there, int64_t nrows, bool has_all)
 {
     size_t at = out->bytes.count;
     size_t ngroups = (size_t)(nrows + 7) / 8;
     writer_u32(out, 0);
-    parquet_put_varint(out, has_all ? (uint64_t)nrows << 1 : ngroups << 1 | 1);
+    writer_varint(out, has_all ? (uint64_t)nrows << 1 : ngroups << 1 | 1);
     if (has_all)
         writer_u8(out, 1);
     else
@@ -224,7 +217,7 @@ static void put_codes(struct writer *out, const uint32_t *codes, int64_t nrows, 
     writer_u8(out, (uint8_t)width);
     if (!nthere) /* a run cannot be empty */
         return;
-    parquet_put_varint(out, ngroups << 1 | 1);
+    writer_varint(out, ngroups << 1 | 1);
     char *to = make_room(out, ngroups * width);
     if (!to)
         return;
