@@ -5,6 +5,7 @@
 #include "column/kernels/sort/row_key.h"
 #include "column/parallel_tables.h"
 #include "frame/ops/make_table.h"
+#include "frame/ops/shuffle/exchange_arguments.h"
 #include "graph/task_parallel.h"
 
 #define BLOCK_ROWS    2048
@@ -68,11 +69,6 @@ static dk_status make_encoded(const void *self, int32_t i, struct column **out, 
     return status == DK_OK ? DK_OK : error_set(err, status, "%s", dk_status_text(status));
 }
 
-static bool is_below(dk_value value, int64_t end)
-{
-    return value.kind == DK_KIND_INT && value.as.integer >= 0 && value.as.integer < end;
-}
-
 /* The first table is args[first]. */
 static bool are_encoding_arguments(const dk_value *args, size_t nargs, size_t first)
 {
@@ -84,11 +80,11 @@ static bool are_encoding_arguments(const dk_value *args, size_t nargs, size_t fi
     }
     const dk_table *table = args[first].as.table;
     for (size_t i = 2; i < first; i++) {
-        if (!is_below(args[i], table->ncolumns) ||
+        if (!is_number(args[i], table->ncolumns) ||
             table->columns[args[i].as.integer]->view.type == DK_CATEGORY)
             return false;
     }
-    return is_below(args[1], (int64_t)table->ncolumns + 1);
+    return is_number(args[1], (int64_t)table->ncolumns + 1);
 }
 
 struct arguments {

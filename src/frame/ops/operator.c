@@ -115,6 +115,20 @@ dk_frame regroup_frame(dk_context *dk, const struct rowset *wanted,
     return rows ? regroup_with_date32(frame_of_results(dk, rows, like)) : frame_nomem(dk);
 }
 
+dk_frame regroup_same_rows(dk_context *dk, const struct rowset *rows, const struct regroup *regroup,
+                           const struct dk_expression *like)
+{
+    const struct rowset wanted = {
+        .npartitions = rows->npartitions,
+        .index_type = rows->index_type,
+        .index_fields = rows->index_fields,
+        .is_beside = true,
+        .left = rows,
+        .regroup = regroup,
+    };
+    return regroup_frame(dk, &wanted, like);
+}
+
 dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const dk_frame sides[2],
                         int of, const struct dk_expression *like)
 {
@@ -137,15 +151,7 @@ dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const 
     wanted.nkeys = 1;
     wanted.places = places;
     wanted.nplaces = (int32_t)nplaces;
-    struct rowset beside = {
-        .npartitions = rows->npartitions,
-        .index_type = rows->index_type,
-        .index_fields = rows->index_fields,
-        .is_beside = true,
-        .left = rows,
-        .regroup = &wanted,
-    };
-    dk_frame made = regroup_frame(dk, &beside, like);
+    dk_frame made = regroup_same_rows(dk, rows, &wanted, like);
     memory_free(dk->memory, places, nplaces * sizeof(*places));
     return made;
 }

@@ -126,6 +126,9 @@ dk_frame regroup_input(dk_frame frame, const struct col *const *keys, int32_t nk
  * they are known. The tables are taken, also on failure. */
 dk_frame regroup_frame(dk_context *dk, const struct rowset *wanted,
                        const struct dk_expression *like);
+/* The same of an operator that leaves `rows` as they are, with their partitions and index. */
+dk_frame regroup_same_rows(dk_context *dk, const struct rowset *rows, const struct regroup *regroup,
+                           const struct dk_expression *like);
 
 /* The rows `rows` with the columns of `sides[of]`, which are like those of `like`. Both sides come
  * from regroup_input() with one key. `wanted` has the operator and its parameters. */

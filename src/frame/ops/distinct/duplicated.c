@@ -165,15 +165,7 @@ static dk_frame duplicated(dk_frame frame, const struct col *key, dk_keep keep)
         .numbers = numbers,
         .nnumbers = 1,
     };
-    struct rowset wanted = {
-        .npartitions = expression->rows->npartitions,
-        .index_type = expression->rows->index_type,
-        .index_fields = expression->rows->index_fields,
-        .is_beside = true,
-        .left = expression->rows,
-        .regroup = &regroup,
-    };
-    return regroup_frame(frame.dk, &wanted, missing.expression);
+    return regroup_same_rows(frame.dk, expression->rows, &regroup, missing.expression);
 }
 
 dk_frame dk_duplicated(dk_frame frame, dk_names by, dk_keep keep)

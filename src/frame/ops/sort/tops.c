@@ -165,15 +165,7 @@ static dk_frame may_be_top(dk_frame groups, int64_t count)
         .numbers = &count,
         .nnumbers = 1,
     };
-    struct rowset wanted = {
-        .npartitions = rows->npartitions,
-        .index_type = rows->index_type,
-        .index_fields = rows->index_fields,
-        .is_beside = true,
-        .left = rows,
-        .regroup = &regroup,
-    };
-    dk_frame marks = regroup_frame(dk, &wanted, like.expression);
+    dk_frame marks = regroup_same_rows(dk, rows, &regroup, like.expression);
     dk_forget(like);
     return marks;
 }

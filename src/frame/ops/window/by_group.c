@@ -110,15 +110,7 @@ static dk_frame compute_partitions(dk_frame x, const struct col *key, int64_t ki
         .numbers = numbers,
         .nnumbers = NNUMBERS,
     };
-    struct rowset wanted = {
-        .npartitions = rows->npartitions,
-        .index_type = rows->index_type,
-        .index_fields = rows->index_fields,
-        .is_beside = true,
-        .left = rows,
-        .regroup = &regroup,
-    };
-    return regroup_frame(x.dk, &wanted, x.expression);
+    return regroup_same_rows(x.dk, rows, &regroup, x.expression);
 }
 
 /* `x` with the key as its last column. */

@@ -186,15 +186,7 @@ static dk_frame roll(dk_frame x, const struct col *times, const int64_t *numbers
         .numbers = numbers,
         .nnumbers = NNUMBERS,
     };
-    struct rowset wanted = {
-        .npartitions = expression->rows->npartitions,
-        .index_type = expression->rows->index_type,
-        .index_fields = expression->rows->index_fields,
-        .is_beside = true,
-        .left = expression->rows,
-        .regroup = &regroup,
-    };
-    return regroup_frame(x.dk, &wanted, expression);
+    return regroup_same_rows(x.dk, expression->rows, &regroup, expression);
 }
 
 static dk_frame rolling(dk_frame x, const struct col *times, const dk_window *window,
