@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "base/memory_cache.h"
+#include "base/time.h"
 #include "platform/pages.h"
 
 #define HEAD_NBYTES ((size_t)64)
@@ -220,23 +221,16 @@ static size_t choose_region_nbytes(const struct memory_bulk *bulk)
     return nbytes < REGION_NBYTES_MAX ? nbytes : REGION_NBYTES_MAX;
 }
 
-static int64_t used_ns(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-    return now.tv_sec * INT64_C(1000000000) + now.tv_nsec;
-}
-
 /* Gets the page that `at` is in, whatever others write there meanwhile. If it is a huge one that
  * took long, those behind it will be usual ones, up to `end`. */
 static void get_page(char *at, const char *end)
 {
     atomic_char *byte = (atomic_char *)at;
     uintptr_t page = (uintptr_t)at / USUAL_PAGE * USUAL_PAGE;
-    int64_t begin_ns = used_ns();
+    int64_t begin_ns = time_thread_cpu_ns();
     if (!pages_populate((void *)page, USUAL_PAGE))
         atomic_fetch_or(byte, 0); /* by touching it */
-    if (used_ns() - begin_ns < SLOW_HUGE_PAGE_NS)
+    if (time_thread_cpu_ns() - begin_ns < SLOW_HUGE_PAGE_NS)
         return;
     uintptr_t next = round_up(page + 1, HUGE_PAGE), last = (uintptr_t)end / HUGE_PAGE * HUGE_PAGE;
     if (next < last)

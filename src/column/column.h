@@ -101,6 +101,12 @@ bool type_is_unsigned(dk_type type); /* integers without a sign, not bool */
 bool type_is_integer(dk_type type);  /* signed and unsigned, not bool */
 bool type_is_number(dk_type type);   /* integers and floats */
 
+/* bool counts as the smallest number. */
+static inline bool type_is_countable(dk_type type)
+{
+    return type == DK_BOOL || type_is_number(type);
+}
+
 struct view view_slice(const struct view *view, int64_t start, int64_t nrows);
 /* The integer, bool or time at `row`; of a uint64 its bits. */
 int64_t view_int(const struct view *view, int64_t row);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "column/kernels/strings/words.h"
 #include "platform/libc.h"
 
 static const char *word_bytes(const struct view *words, int64_t i)
@@ -10,21 +11,10 @@ static const char *word_bytes(const struct view *words, int64_t i)
     return (const char *)words->data + words->offsets[i];
 }
 
-static size_t word_nbytes(const struct view *words, int64_t i)
-{
-    return (size_t)(words->offsets[i + 1] - words->offsets[i]);
-}
-
 /* By bytes, which for UTF-8 is by code points: Python's order of str. */
 static int compare_words(const struct view *words, int64_t a, int64_t b)
 {
-    size_t a_nbytes = word_nbytes(words, a);
-    size_t b_nbytes = word_nbytes(words, b);
-    size_t common = a_nbytes < b_nbytes ? a_nbytes : b_nbytes;
-    int order = common ? memcmp(word_bytes(words, a), word_bytes(words, b), common) : 0;
-    if (order)
-        return order;
-    return (a_nbytes > b_nbytes) - (a_nbytes < b_nbytes);
+    return word_compare(word_at(words, a), word_at(words, b));
 }
 
 static bool same_words(const struct view *a, const struct view *b)

@@ -67,12 +67,6 @@ dk_status value_lent(struct memory *memory, dk_kind kind, struct lent_bytes lent
     return DK_OK;
 }
 
-static void unref_all(const dk_value *items, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        dk_value_unref(items[i]);
-}
-
 static uint32_t kinds_of(const dk_value *items, size_t count)
 {
     uint32_t kinds = 0;
@@ -89,7 +83,7 @@ static dk_status items_value(struct memory *memory, dk_kind kind, const dk_value
 {
     dk_status status = block_value(memory, kind, items, count * sizeof(dk_value), out);
     if (status != DK_OK) {
-        unref_all(items, count);
+        values_unref(items, count);
         return status;
     }
     out->as.block->kinds = kinds_of(items, count);
@@ -109,7 +103,7 @@ dk_status value_map(struct memory *memory, const dk_value *items, size_t count, 
     }
     if (well_formed)
         return items_value(memory, DK_KIND_MAP, items, count, out);
-    unref_all(items, count);
+    values_unref(items, count);
     return DK_EINVAL;
 }
 
@@ -154,7 +148,7 @@ dk_status dk_value_list(dk_context *dk, const dk_value *items, size_t count, dk_
 {
     if (dk)
         return value_list(dk->memory, items, count, out);
-    unref_all(items, count);
+    values_unref(items, count);
     return DK_EINVAL;
 }
 
@@ -162,7 +156,7 @@ dk_status dk_value_map(dk_context *dk, const dk_value *items, size_t count, dk_v
 {
     if (dk)
         return value_map(dk->memory, items, count, out);
-    unref_all(items, count);
+    values_unref(items, count);
     return DK_EINVAL;
 }
 
@@ -195,7 +189,7 @@ static void block_free(dk_value value)
     struct dk_block *block = value.as.block;
     size_t count = 0, nbytes = block->is_lent ? sizeof(struct lent_bytes) : block->nbytes;
     const dk_value *items = dk_value_items(value, &count);
-    unref_all(items, count);
+    values_unref(items, count);
     if (value.kind == DK_KIND_OBJECT)
         block->type->free(block->object);
     if (block->is_lent)

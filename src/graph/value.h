@@ -63,4 +63,10 @@ static inline bool value_is_counted(dk_value value)
     return value.kind >= DK_KIND_TEXT && value.kind <= DK_KIND_OBJECT;
 }
 
+static inline void values_unref(const dk_value *items, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        dk_value_unref(items[i]);
+}
+
 #endif

@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "base/list.h"
+#include "base/time.h"
 #include "node/callers.h"
 #include "node/http_call.h"
 #include "node/https.h"
@@ -409,13 +410,6 @@ static enum MHD_Result on_request(void *self, struct MHD_Connection *connection,
 
 /* ---- the loop ---- */
 
-static double thread_cpu_s(void)
-{
-    struct timespec now = {0};
-    (void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
 double http_server_cpu_s(const struct http_server *server)
 {
     return server->cpu_s;
@@ -437,9 +431,9 @@ static uint64_t choose_poll_ms(const struct http_server *server)
 static void turn(struct http_server *server)
 {
     MHD_UNSIGNED_LONG_LONG wait_ms;
-    double began_s = thread_cpu_s();
+    double began_s = (double)time_thread_cpu_ns() / 1e9;
     MHD_run(server->daemon);
-    server->cpu_s += thread_cpu_s() - began_s;
+    server->cpu_s += (double)time_thread_cpu_ns() / 1e9 - began_s;
     if (!sockets_have_epoll())
         uv_timer_start(&server->timer, on_timer, choose_poll_ms(server), 0);
     else if (MHD_get_timeout(server->daemon, &wait_ms) == MHD_YES)

@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/thread.h"
+#include "base/time.h"
 #include "core/prometheus.h"
 #include "graph/context.h"
 #include "node/dashboard.h"
@@ -50,7 +51,7 @@ static void follow(void *self, struct http_place *place, struct text *out)
         live_past_write(&page->past, out);
         text_puts(out, "\n\n");
     }
-    text_printf(out, "event: overview\ndata: {\"now\":%.3f,\"cluster\":", local_record_now_s());
+    text_printf(out, "event: overview\ndata: {\"now\":%.3f,\"cluster\":", time_wall_s());
     local_record_write_overview(&page->record, out);
     text_puts(out, "}\n\n");
     struct text tasks;
@@ -194,7 +195,7 @@ static dk_status open_page(struct local_page *page, const char *address, dk_erro
     uv_timer_init(&page->loop, &page->tick);
     page->stop.data = page->tick.data = page;
     uv_timer_start(&page->tick, on_tick, TICK_MS, TICK_MS);
-    page->started_s = local_record_now_s();
+    page->started_s = time_wall_s();
     if (thread_start(&page->thread, serve, page) == 0) {
         page->is_open = true;
         return DK_OK;

@@ -27,13 +27,6 @@ struct local_prefix {
     uint64_t used; /* number of the last computation in which it had a task */
 };
 
-double local_record_now_s(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
 void local_record_init(struct local_record *record, struct memory *memory)
 {
     *record = (struct local_record){.memory = memory, .limit = machine_nbytes()};
@@ -166,7 +159,7 @@ static void note_run(struct local_record *record, const char *name, struct wire_
     for (size_t i = 0; lines && i < did->lines.count && nparts < NPARTS_MAX; i++)
         parts[nparts++] = (struct wire_entry){wire_text(lines[i].name),
                                               wire_float((double)lines[i].total_ns / 1e9)};
-    double offset_s = local_record_now_s() - (double)time_now_ns() / 1e9;
+    double offset_s = time_wall_s() - (double)time_now_ns() / 1e9;
     struct wire_entry fields[] = {
         {wire_text("action"), wire_text("compute")},
         {wire_text("start"), wire_float(offset_s + (double)event->start_ns / 1e9)},
@@ -197,7 +190,7 @@ static void note_failure(struct local_record *record, struct wire_bytes key,
     struct wire_value packed = wire_packed(key), text = wire_text(skip_number(end->problem)),
                       trace = wire_text(end->trace);
     errors_note(&record->errors,
-                (struct failed_task){.at_us = (int64_t)(1e6 * local_record_now_s()),
+                (struct failed_task){.at_us = (int64_t)(1e6 * time_wall_s()),
                                      .key = wire_box_new(record->memory, &packed),
                                      .text = wire_box_new(record->memory, &text),
                                      .traceback = wire_box_new(record->memory, &trace)});
@@ -248,7 +241,7 @@ void local_record_finish(struct local_record *record)
 static void look_at_process(struct local_record *record)
 {
     struct rusage self;
-    double now_s = local_record_now_s();
+    double now_s = time_wall_s();
     if (now_s - record->looked_s < LOOK_S || getrusage(RUSAGE_SELF, &self) != 0)
         return;
     double cpu_s = (double)(self.ru_utime.tv_sec + self.ru_stime.tv_sec) +

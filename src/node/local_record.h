@@ -43,8 +43,6 @@ void local_record_end(struct local_record *record, const dk_task_event *event,
                       const struct task_end *end);
 void local_record_finish(struct local_record *record);
 
-/* Seconds since 1970. */
-double local_record_now_s(void);
 /* How many tasks run, were done and have failed, for Prometheus. */
 void local_record_write_metrics(struct local_record *record, struct text *out);
 /* As sched_sum_up(): CPU, memory and tasks, the rest stays. */

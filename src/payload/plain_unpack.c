@@ -185,12 +185,6 @@ static dk_status unpack_bytes(struct plain_unpacker *unpacker, const struct wire
     return status == DK_OK ? DK_OK : error_nomem(unpacker->err);
 }
 
-static void unref_all(const dk_value *values, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        dk_value_unref(values[i]);
-}
-
 /* `values` is room for `count`, all of which are given or none. */
 static dk_status unpack_each(struct plain_unpacker *unpacker, const struct wire_value *items,
                              size_t count, dk_value *values)
@@ -199,7 +193,7 @@ static dk_status unpack_each(struct plain_unpacker *unpacker, const struct wire_
         dk_status status = plain_unpack(unpacker, &items[i], &values[i]);
         if (status == DK_OK)
             continue;
-        unref_all(values, i);
+        values_unref(values, i);
         return status;
     }
     return DK_OK;

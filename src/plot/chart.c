@@ -26,11 +26,6 @@ static dk_status find_column(const dk_table *table, const char *name, int32_t *o
     return status;
 }
 
-static bool is_number(dk_type type)
-{
-    return type == DK_BOOL || type_is_number(type);
-}
-
 static dk_status add_curve(struct chart *chart, int32_t column)
 {
     struct curve *curve = vector_push(&chart->curves);
@@ -58,7 +53,7 @@ static dk_status add_wanted_curves(struct chart *chart, dk_names wanted, dk_erro
         int32_t column = 0;
         DK_TRY(find_column(chart->table, wanted.names[i], &column, err));
         dk_type type = chart->table->columns[column]->view.type;
-        if (!is_number(type) && type_base(type) != DK_DURATION)
+        if (!type_is_countable(type) && type_base(type) != DK_DURATION)
             return error_set(err, DK_ETYPE, "column '%s' has no numbers to plot: its type is %s",
                              wanted.names[i], dk_type_name(type));
         are_durations = are_durations && type_base(type) == DK_DURATION;
@@ -75,7 +70,7 @@ static dk_status add_curves_of(struct chart *chart, bool durations, int32_t x)
     const dk_table *table = chart->table;
     for (int32_t i = 0; i < table->ncolumns; i++) {
         dk_type type = table->columns[i]->view.type;
-        if (i != x && (durations ? type_base(type) == DK_DURATION : is_number(type)))
+        if (i != x && (durations ? type_base(type) == DK_DURATION : type_is_countable(type)))
             DK_TRY(add_curve(chart, i));
     }
     return DK_OK;

@@ -64,6 +64,11 @@ struct wire_payload {
 };
 
 /* Makers. Text, items and entries are borrowed for as long as the value is used. */
+static inline struct wire_bytes wire_bytes_of(const char *text)
+{
+    return (struct wire_bytes){text, strlen(text)};
+}
+
 static inline struct wire_value wire_nil(void)
 {
     return (struct wire_value){.kind = WIRE_NIL};

@@ -8,11 +8,6 @@
 #include "core/scheduler/tasks.h"
 #include "core/scheduler/transitions.h"
 
-static struct wire_bytes bytes_of(const char *text)
-{
-    return (struct wire_bytes){text, strlen(text)};
-}
-
 static struct sched_client *make_client(struct sched *sched, uint32_t id, const char *name)
 {
     while (sched->clients.count <= id)
@@ -35,7 +30,7 @@ struct sched_client *sched_client_get(struct sched *sched, const struct sched_ad
 {
     uint32_t id;
     bool is_new;
-    if (keys_add(&sched->client_names, bytes_of(added->name), &id, &is_new) != DK_OK)
+    if (keys_add(&sched->client_names, wire_bytes_of(added->name), &id, &is_new) != DK_OK)
         return NULL;
     if (!is_new)
         return sched_client_at(sched, id);

@@ -15,11 +15,6 @@
 #define BROADCASTS_MAX       32
 #define SIBLING_DISTANCE_MAX 8
 
-static struct wire_bytes bytes_of(const char *text)
-{
-    return (struct wire_bytes){text, strlen(text)};
-}
-
 static struct sched_prefix **prefix_at(struct sched *sched, uint32_t number)
 {
     return &((struct sched_prefix **)sched->prefixes.data)[number];
@@ -38,7 +33,7 @@ static struct sched_prefix *get_prefix(struct sched *sched, const char *name)
 {
     uint32_t number;
     bool is_new;
-    if (keys_add(&sched->prefix_names, bytes_of(name), &number, &is_new) != DK_OK)
+    if (keys_add(&sched->prefix_names, wire_bytes_of(name), &number, &is_new) != DK_OK)
         return NULL;
     if (!is_new)
         return *prefix_at(sched, number);
@@ -82,7 +77,7 @@ struct sched_group *sched_group_get(struct sched *sched, struct wire_bytes key)
     uint32_t number;
     bool is_new;
     key_group(key, name, sizeof(name));
-    if (keys_add(&sched->group_names, bytes_of(name), &number, &is_new) != DK_OK)
+    if (keys_add(&sched->group_names, wire_bytes_of(name), &number, &is_new) != DK_OK)
         return NULL;
     if (!is_new)
         return ((struct sched_group **)sched->groups.data)[number];

@@ -84,11 +84,6 @@ struct wire_value sched_describe_counts(const struct sched *sched, struct wire_b
 
 /* ---- for Prometheus ---- */
 
-static struct wire_bytes name_of(const char *text)
-{
-    return (struct wire_bytes){text, strlen(text)};
-}
-
 static void write_clients(const struct sched *sched, struct text *out)
 {
     uint64_t added = sched->ever.clients_added, removed = sched->ever.clients_removed;
@@ -109,11 +104,13 @@ static void write_workers(const struct sched *sched, const struct tally *tally, 
                  sched_wanted_workers(sched, SCHED_TARGET_S));
     struct metric workers = metric_begin(out, METRIC_GAUGE, "dask_scheduler_workers",
                                          "Number of workers known by scheduler");
-    metric_put_of(&workers, "state", name_of("idle"), nidle);
-    metric_put_of(&workers, "state", name_of("partially_saturated"), nrunning - nidle - nsaturated);
-    metric_put_of(&workers, "state", name_of("saturated"), nsaturated);
-    metric_put_of(&workers, "state", name_of("paused"), npaused);
-    metric_put_of(&workers, "state", name_of("retiring"), sched->nworkers - npaused - nrunning);
+    metric_put_of(&workers, "state", wire_bytes_of("idle"), nidle);
+    metric_put_of(&workers, "state", wire_bytes_of("partially_saturated"),
+                  nrunning - nidle - nsaturated);
+    metric_put_of(&workers, "state", wire_bytes_of("saturated"), nsaturated);
+    metric_put_of(&workers, "state", wire_bytes_of("paused"), npaused);
+    metric_put_of(&workers, "state", wire_bytes_of("retiring"),
+                  sched->nworkers - npaused - nrunning);
     metric_write(out, METRIC_COUNTER, "dask_scheduler_workers_added_total",
                  "Total number of workers added", (double)sched->ever.workers_added);
     metric_write(out, METRIC_COUNTER, "dask_scheduler_workers_removed_total",
@@ -128,7 +125,7 @@ static void write_tasks(const struct sched *sched, const struct tally *tally, st
     struct metric tasks = metric_begin(out, METRIC_GAUGE, "dask_scheduler_tasks",
                                        "Number of tasks known by scheduler");
     for (int state = 0; state < SCHED_FORGOTTEN; state++)
-        metric_put_of(&tasks, "state", name_of(sched_state_name((enum sched_state)state)),
+        metric_put_of(&tasks, "state", wire_bytes_of(sched_state_name((enum sched_state)state)),
                       (double)tally->tasks[state]);
     metric_write(out, METRIC_GAUGE, "dask_scheduler_task_groups",
                  "Number of task groups known by scheduler", (double)tally->ngroups);
@@ -240,7 +237,8 @@ static void write_steals(const struct sched *sched, const char *name, const char
     struct metric metric = metric_begin(out, METRIC_COUNTER, name, help);
     for (size_t round = 0; round < SCHED_NSTEAL_ROUNDS; round++) {
         plain_printf(limit, sizeof(limit), "%g", sched_steal_limits[round]);
-        metric_put_of(&metric, "cost_multiplier", name_of(limit), of(&sched->ever.steals[round]));
+        metric_put_of(&metric, "cost_multiplier", wire_bytes_of(limit),
+                      of(&sched->ever.steals[round]));
     }
 }
 

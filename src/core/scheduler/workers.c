@@ -27,11 +27,6 @@
 /* and gives workers so long to be heard. */
 #define GRACE_US 5000000
 
-static struct wire_bytes bytes_of(const char *text)
-{
-    return (struct wire_bytes){text, strlen(text)};
-}
-
 static dk_status copy_text(struct memory *memory, const char *text, char **out)
 {
     *out = NULL;
@@ -179,7 +174,7 @@ dk_status sched_worker_add(struct sched *sched, const struct sched_add_worker *a
     uint32_t id;
     bool is_new;
     DK_TRY(refuse_taken(sched, added, err));
-    if (keys_add(&sched->addresses, bytes_of(added->address), &id, &is_new) != DK_OK)
+    if (keys_add(&sched->addresses, wire_bytes_of(added->address), &id, &is_new) != DK_OK)
         return error_nomem(err);
     struct sched_worker *worker = make_room(sched, id) ? make_worker(sched, added) : NULL;
     if (!worker) {

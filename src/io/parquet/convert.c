@@ -67,18 +67,14 @@ dk_type parquet_type(const struct parquet_element *element)
                                               : types[element->physical];
 }
 
-static bool is_plain(dk_type type)
-{
-    return type == DK_BOOL || type_is_number(type);
-}
-
 bool parquet_converts(const struct parquet_element *element, dk_type type)
 {
     dk_type own = parquet_type(element);
     if (type_is_logical(type))
         return element->meaning == MEANS_NOTHING || parquet_logical_converts(element, type);
     return own == type || times_are_alike(own, type) || (own == DK_TEXT && type == DK_CATEGORY) ||
-           element->meaning == MEANS_NOTHING || (is_plain(own) && is_plain(type)) ||
+           element->meaning == MEANS_NOTHING ||
+           (type_is_countable(own) && type_is_countable(type)) ||
            (own == DK_INT64 && type_base(type) == DK_DURATION);
 }
 

@@ -148,12 +148,6 @@ static dk_status put_parcel(struct encoder *encoder, dk_value value)
     return outbox->writer.failed ? error_nomem(encoder->err) : DK_OK;
 }
 
-static void unref_all(const dk_value *values, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        dk_value_unref(values[i]);
-}
-
 dk_status value_encode(dk_context *dk, struct outbox *outbox, dk_value value, dk_error *err)
 {
     struct encoder encoder = {.context = dk, .outbox = outbox, .err = err};
@@ -261,7 +255,7 @@ static dk_status get_items(struct decoder *decoder, dk_kind kind, dk_value *out)
             n++;
     }
     if (status != DK_OK) {
-        unref_all(items, n);
+        values_unref(items, n);
     } else if (kind == DK_KIND_LIST) {
         status = value_list(memory, items, n, out);
     } else {

@@ -1,6 +1,7 @@
 /* What has been computed: a computation is all that clients ask for until nothing is left to do.
  *
  * Source: distributed.scheduler.Computation. */
+#include "base/time.h"
 #include "node/scheduler/asking.h"
 
 #define NKEPT  100 /* Dask's default */
@@ -36,7 +37,7 @@ static struct computation *add(struct scheduler_node *node)
         return NULL;
     if (node->ncomputations == NKEPT)
         drop_first(node);
-    added->start = scheduler_wall_s();
+    added->start = time_wall_s();
     list_append(&node->computations, &added->link);
     node->ncomputations++;
     return added;

@@ -1,5 +1,7 @@
 #include "node/scheduler/coordination.h"
 
+#include "base/time.h"
+
 struct coordination {
     struct scheduler_node *node;
     struct coord *core;
@@ -45,7 +47,7 @@ static void check_state(struct coordination *coordination)
 static bool step(struct coordination *coordination, struct coord_event *event)
 {
     event->now_us = scheduler_now_us();
-    event->wall_s = scheduler_wall_s();
+    event->wall_s = time_wall_s();
     dk_status status = coord_step(coordination->core, event, &coordination->out);
     check_state(coordination);
     if (status == DK_ENOMEM) {

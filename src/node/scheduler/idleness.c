@@ -1,5 +1,6 @@
 /* A scheduler that nobody needs any more ends, if it was told to.
  * Source: distributed.scheduler.Scheduler.check_idle. */
+#include "base/time.h"
 #include "core/scheduler/queries.h"
 #include "node/scheduler/parts.h"
 #include "node/scheduler/python.h"
@@ -18,7 +19,7 @@ struct wire_value scheduler_check_idle(struct scheduler_node *node)
     if (!scheduler_is_idle(node) || nassigned != node->nassigned_when_asked)
         node->idle_when_asked = 0;
     else if (node->idle_when_asked <= 0)
-        node->idle_when_asked = scheduler_wall_s();
+        node->idle_when_asked = time_wall_s();
     node->nassigned_when_asked = nassigned;
     return node->idle_when_asked > 0 ? wire_float(node->idle_when_asked) : wire_nil();
 }

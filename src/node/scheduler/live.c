@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#include "base/time.h"
 #include "core/scheduler/overview.h"
 #include "node/scheduler/live_past.h"
 #include "node/scheduler/parts.h"
@@ -126,7 +127,7 @@ void live_write_about(const struct scheduler_node *node, struct text *out)
 
 void live_write_overview(const struct scheduler_node *node, struct text *out)
 {
-    text_printf(out, "{\"now\":%.3f,\"cluster\":", scheduler_wall_s());
+    text_printf(out, "{\"now\":%.3f,\"cluster\":", time_wall_s());
     sched_write_overview(node->sched, out);
     text_putc(out, '}');
 }
@@ -144,10 +145,10 @@ static void tell_about(const struct scheduler_node *node, struct text *out)
 
 static void tell_overview(const struct live *live, struct text *out)
 {
-    text_printf(
-        out,
-        "event: overview\ndata: {\"now\":%.3f,\"own\":[%.3f,%" PRId64 ",%" PRId64 "],\"cluster\":",
-        scheduler_wall_s(), live->cpu_s, live->nbytes, sched_history_count(live->node->sched));
+    text_printf(out,
+                "event: overview\ndata: {\"now\":%.3f,\"own\":[%.3f,%" PRId64 ",%" PRId64
+                "],\"cluster\":",
+                time_wall_s(), live->cpu_s, live->nbytes, sched_history_count(live->node->sched));
     text_append(out, live->overview.data, live->overview.length);
     text_puts(out, "}\n\n");
     out->failed |= live->overview.failed;

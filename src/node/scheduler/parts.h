@@ -134,7 +134,6 @@ void scheduler_part_closed(struct scheduler_node *node);
 
 void scheduler_log(struct scheduler_node *node, const char *level, const char *format, ...)
     DK_PRINTF(3, 4);
-double scheduler_wall_s(void);
 /* When the time of the cores was 0, in seconds since 1970. */
 double scheduler_epoch_s(void);
 /* Monotonic, the time of the cores; and how long it is until then. */

@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "base/error.h"
+#include "base/time.h"
 #include "core/scheduler/overview.h"
 #include "core/scheduler/why.h"
 #include "node/page_report.h"
@@ -32,7 +33,7 @@ static double read_time(const struct wire_value *value, dk_error *err)
     double seconds = NAN;
     if (!value || value->kind == WIRE_NIL || decode_seconds(value, &seconds, err) != DK_OK)
         return NAN;
-    return value->kind == WIRE_TEXT ? scheduler_wall_s() - seconds : seconds;
+    return value->kind == WIRE_TEXT ? time_wall_s() - seconds : seconds;
 }
 
 void scheduler_get_task_stream(void *self, struct request *request)
@@ -60,7 +61,7 @@ void scheduler_overview(void *self, struct request *request)
     struct asking asking;
     asking_begin(&asking, self, request);
     struct wire_filling map = wire_begin_map(&asking.builder, 3);
-    wire_put(&map, "now", wire_float(scheduler_wall_s()));
+    wire_put(&map, "now", wire_float(time_wall_s()));
     wire_put(&map, "cluster", sched_describe_overview(asking.node->sched, &asking.builder));
     wire_put(&map, "troubles", sched_list_troubles(asking.node->sched, &asking.builder));
     asking_answer(&asking, wire_end_map(&map));
@@ -149,7 +150,7 @@ static void put_heading(const struct survey *survey, double start_s, struct text
     double dropped_s = sched_history_dropped_s(survey->node->sched);
     text_printf(out,
                 "],\n[\"report\",{\"start\":%.6f,\"stop\":%.6f,\"missing\":%.6f,\"code\":", start_s,
-                scheduler_wall_s(), dropped_s > start_s ? dropped_s : 0);
+                time_wall_s(), dropped_s > start_s ? dropped_s : 0);
     wire_write_json(out, code && code->kind == WIRE_TEXT ? code : &nothing);
     text_puts(out, "}],\n[\"gone\",");
     sched_write_gone(survey->node->sched, out);

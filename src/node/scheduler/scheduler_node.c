@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/redact.h"
+#include "base/time.h"
 #include "node/scheduler/coordination.h"
 #include "node/scheduler/live_parts.h"
 #include "node/scheduler/parts.h"
@@ -21,13 +22,6 @@
 #define EPOCH_US            20
 #define EPOCH_NTRIES        5
 #define RULE                "-----------------------------------------------"
-
-double scheduler_wall_s(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
 
 void scheduler_log(struct scheduler_node *node, const char *level, const char *format, ...)
 {
@@ -70,7 +64,7 @@ double scheduler_epoch_s(void)
     double epoch_s = 0;
     for (int i = 0; i < EPOCH_NTRIES && shortest_us > EPOCH_US; i++) {
         int64_t before_us = scheduler_now_us();
-        double wall_s = scheduler_wall_s();
+        double wall_s = time_wall_s();
         int64_t after_us = scheduler_now_us();
         if (after_us - before_us >= shortest_us)
             continue;
@@ -331,7 +325,7 @@ dk_status scheduler_node_new(uv_loop_t *loop, struct memory *memory,
     node->memory = memory;
     node->loop = loop;
     node->options = *options;
-    node->started = scheduler_wall_s();
+    node->started = time_wall_s();
     node->options.core.epoch_s = scheduler_epoch_s();
     node->timer_us = INT64_MAX;
     logs_init(&node->logs, memory);

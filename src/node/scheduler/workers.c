@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/time.h"
 #include "node/scheduler/coordination.h"
 #include "node/scheduler/recovery.h"
 
@@ -56,7 +57,7 @@ static void welcome_worker(struct peer *peer)
     if (peer->recovers)
         wire_put(&map, "recovery", wire_text(node->id));
     warn_of_version(peer, &map);
-    wire_put(&map, "time", wire_float(scheduler_wall_s()));
+    wire_put(&map, "time", wire_float(time_wall_s()));
     wire_put(&map, "heartbeat-interval",
              wire_float(scheduler_heartbeat_s(sched_nworkers(node->sched))));
     bool is_dasks = !sched_worker_extra(node->sched, peer->id, "cdask");
@@ -72,7 +73,7 @@ static void refuse_worker(struct request *request, const char *message)
     struct wire_entry fields[] = {
         {wire_text("status"), wire_text("error")},
         {wire_text("message"), wire_text(message)},
-        {wire_text("time"), wire_float(scheduler_wall_s())},
+        {wire_text("time"), wire_float(time_wall_s())},
     };
     struct wire_value reply = wire_map(fields, 3);
     request_insist(request);
@@ -171,7 +172,7 @@ void scheduler_heartbeat_worker(void *self, struct request *request)
     const char *absence = expected && !wire_text_is(expected, node->id) ? "restarted" : "missing";
     struct wire_entry fields[] = {
         {wire_text("status"), wire_text(worker == SCHED_NOBODY ? absence : "OK")},
-        {wire_text("time"), wire_float(scheduler_wall_s())},
+        {wire_text("time"), wire_float(time_wall_s())},
         {wire_text("heartbeat-interval"),
          wire_float(scheduler_heartbeat_s(sched_nworkers(node->sched)))},
     };

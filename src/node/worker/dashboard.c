@@ -7,18 +7,13 @@
 #include "core/prometheus.h"
 #include "node/worker/parts.h"
 
-static struct wire_bytes name_of(const char *text)
-{
-    return (struct wire_bytes){text, strlen(text)};
-}
-
 static void write_tasks(const struct wkr_counts *counts, struct text *out)
 {
     struct metric tasks =
         metric_begin(out, METRIC_GAUGE, "dask_worker_tasks", "Number of tasks at worker.");
     for (int state = 0; state < WKR_FORGOTTEN; state++)
         if (counts->tasks[state])
-            metric_put_of(&tasks, "state", name_of(wkr_state_name((enum wkr_state)state)),
+            metric_put_of(&tasks, "state", wire_bytes_of(wkr_state_name((enum wkr_state)state)),
                           counts->tasks[state]);
 }
 
@@ -30,9 +25,9 @@ static void write_memory(const struct worker_node *node, struct text *out)
         managed = process;
     struct metric memory =
         metric_begin(out, METRIC_GAUGE, "dask_worker_memory_bytes", "Memory breakdown");
-    metric_put_of(&memory, "type", name_of("managed"), managed);
-    metric_put_of(&memory, "type", name_of("unmanaged"), process - managed);
-    metric_put_of(&memory, "type", name_of("spilled"), (double)node->store.disk_nbytes);
+    metric_put_of(&memory, "type", wire_bytes_of("managed"), managed);
+    metric_put_of(&memory, "type", wire_bytes_of("unmanaged"), process - managed);
+    metric_put_of(&memory, "type", wire_bytes_of("spilled"), (double)node->store.disk_nbytes);
 }
 
 static void write_transfers(const struct worker_node *node, const struct wkr_counts *counts,

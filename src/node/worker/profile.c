@@ -69,17 +69,12 @@ static struct slice *open_slice(struct profiler *profiler)
     return slice;
 }
 
-static struct wire_bytes bytes_of(const char *text)
-{
-    return (struct wire_bytes){text, strlen(text)};
-}
-
 /* All tasks of a prefix are below it. */
 static struct call_node *enter_prefix(struct slice *slice, struct wire_bytes key, double count)
 {
     char prefix[256];
     key_prefix(key, prefix, sizeof(prefix));
-    struct call_place place = {.id = bytes_of(prefix), .name = bytes_of(prefix)};
+    struct call_place place = {.id = wire_bytes_of(prefix), .name = wire_bytes_of(prefix)};
     call_tree_count(&slice->tree, count);
     return call_tree_enter(&slice->tree, &slice->tree.root, &place, count);
 }

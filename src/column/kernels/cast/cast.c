@@ -6,11 +6,6 @@
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/words.h"
 
-static bool is_plain(dk_type type) /* bool, integer or float */
-{
-    return type == DK_BOOL || type_is_number(type);
-}
-
 bool cast_is_possible(dk_type from, dk_type to)
 {
     if (type_is_fixed16(from) || from == CONTAINER_TYPE) /* only their logical types have casts */
@@ -18,11 +13,11 @@ bool cast_is_possible(dk_type from, dk_type to)
     if (from == to || to == DK_TEXT || to == DK_CATEGORY)
         return true;
     if (from == DK_TEXT || from == DK_CATEGORY)
-        return is_plain(to) || (type_base(to) == DK_TIMESTAMP && !type_zone(to)) ||
+        return type_is_countable(to) || (type_base(to) == DK_TIMESTAMP && !type_zone(to)) ||
                (from == DK_CATEGORY && type_is_temporal(to)); /* if its values are times */
     if (type_is_temporal(from))
         return to == DK_INT64 || times_are_alike(from, to);
-    return is_plain(to) || (type_is_temporal(to) && !type_zone(to));
+    return type_is_countable(to) || (type_is_temporal(to) && !type_zone(to));
 }
 
 static dk_status copy_rows(const struct view *in, struct vec *out, dk_error *err)

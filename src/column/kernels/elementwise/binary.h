@@ -14,12 +14,6 @@ static inline bool binary_is_logic(enum binary_op op)
     return op >= OP_AND;
 }
 
-/* bool counts as the smallest number. */
-static inline bool type_is_countable(dk_type type)
-{
-    return type == DK_BOOL || type_is_number(type);
-}
-
 /* The type in which numbers meet: the wider one; a literal gives way to the column where its kind
  * (bool, integer, float) is not above the column's.   Source: numpy 2, NEP 50. */
 dk_type binary_promote(struct operand_type a, struct operand_type b);

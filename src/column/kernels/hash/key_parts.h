@@ -4,8 +4,8 @@
 
 #include "column/column.h"
 
-/* Writes the part, of `nparts`, that each key falls into. Categories are their words; missing keys
- * have part 0.   Errors: DK_ENOMEM (of categories only). */
+/* Writes the part, of `nparts`, that each key falls into. The keys are no categories; missing ones
+ * have part 0. */
 void key_parts(const struct view *keys, uint32_t nparts, uint32_t *parts);
 
 #endif
