@@ -60,7 +60,7 @@ def test_conversion_warns(tmp_path, form, first, second):
 
 
 def test_unknown_time_zone(tmp_path):
-    parquet.write_table(pa.table({"t": pa.array([0], pa.timestamp("us", "+00:07"))}), tmp_path / "a.parquet")
+    parquet.write_table(pa.table({"t": pa.array([0], pa.timestamp("us", "Europe/Atlantis"))}), tmp_path / "a.parquet")
     with pytest.warns(UserWarning, match="column 't' has a time zone that is not supported"):
         assert dd.read_parquet(tmp_path).t.compute().tolist() == [pd.Timestamp(0, tz="UTC")]
 

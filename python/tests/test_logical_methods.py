@@ -92,8 +92,7 @@ def test_statistics_of_decimals(dtype):
     assert df.dropna().groupby("g").v.agg(list).compute().tolist() == [DECIMALS[:2], DECIMALS[3:]]
 
 
-@pytest.mark.parametrize("call", [lambda df: df.v.skew(), lambda df: df.groupby("g").v.cumsum(),
-                                  lambda df: df.v.astype(pd.CategoricalDtype(DECIMALS[:2]))])
+@pytest.mark.parametrize("call", [lambda df: df.v.skew(), lambda df: df.groupby("g").v.cumsum()])
 def test_refusals_of_decimals_have_a_remedy(call):
     with pytest.raises(TypeError, match=r"with astype\(") as refused:
         call(dd.from_pandas(pd.DataFrame({"v": DECIMALS, "g": 1}), npartitions=2))

@@ -103,8 +103,8 @@ def test_known_categories_compute_nothing():
     numbers = dd.from_pandas(pd.Series([1.0, 2.0], name="x"), 2)
     numbers = numbers.map_partitions(fail, meta=pd.Series([1.0], name="x"))
     listed = numbers.astype(pd.CategoricalDtype([2.0, 1.0], ordered=True))
-    for column, expected in ((listed, [2, 1]), (listed.cat.add_categories([7.0]), [2, 1, 7]), (dd.concat([listed, listed]), [2, 1]),
-                             (dd.cut(numbers, [0, 1, 2], labels=["b", "a"]), ["b", "a"])):
+    for column, expected in ((listed, [2, 1]), (listed.cat.add_categories([7.0]), [2, 1, 7]),
+                             (dd.concat([listed, listed]), [2, 1]), (dd.cut(numbers, [0, 1, 2], labels=["b", "a"]), ["b", "a"])):
         assert column.cat.ordered and list(column.cat.categories) == expected
 
 
@@ -186,3 +186,9 @@ def test_a_stream_has_dates():
 def test_concatenated_objects_are_keys():
     column = dd.from_pandas(pd.Series([1, "a", 1.0]), 2)
     assert dd.concat([column, column]).drop_duplicates().compute().tolist() == [1, "a"]
+
+
+def test_decimals_can_be_categories():
+    prices = pd.Series([Decimal("0.10"), Decimal("2.50")])
+    dtype = pd.CategoricalDtype(prices[::-1])
+    pd.testing.assert_series_equal(dd.from_pandas(prices, 2).astype(dtype).compute(), prices.astype(dtype))

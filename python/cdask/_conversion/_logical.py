@@ -86,6 +86,8 @@ def kind_named(name: str) -> int:
 
 def kind_of(dtype: Any) -> int | None:
     name = name_of(dtype)
+    if isinstance(dtype, WideZoned) and kind_named(name or "") == _abi.DK_TYPE_COUNT:
+        raise TypeError(f"the time zone {dtype.tz} is not supported outside the years 1677 to 2262: use tz_convert('UTC')")
     return None if name is None else kind_named(name)
 
 

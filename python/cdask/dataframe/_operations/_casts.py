@@ -1,5 +1,6 @@
 """astype(): by the library where it converts as pandas does, else by pandas."""
 
+import functools
 from typing import Any
 
 import numpy as np
@@ -80,8 +81,9 @@ def is_named(dtype, of):
     return isinstance(found, np.dtype) and found == of and not found.metadata
 
 
+@functools.lru_cache(256)
 def carried_dtype_named(dtype):
-    """The dtype for the name of a period or an extension type; anything else as it is."""
+    """The dtype for the name of a period or an extension type; any other name as it is."""
     try:
         found = pd.api.types.pandas_dtype(dtype)
     except TypeError:
@@ -178,7 +180,7 @@ class Casting(RowsBase):
             compute time.
         """
         if not hasattr(dtype, "items"):
-            dtype = dense(carried_dtype_named(dtype))
+            dtype = dense(carried_dtype_named(dtype) if isinstance(dtype, str) else dtype)
             if is_named(dtype, "object") or is_named(dtype, "float16"):
                 if not isinstance(self, SeriesBase):
                     return self.astype(dict.fromkeys(self._names(), dtype))

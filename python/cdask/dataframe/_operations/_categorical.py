@@ -37,7 +37,8 @@ def with_computed_categories(columns: list[Series]) -> list[Series]:
     unknown = [i for i, one in enumerate(columns) if one.dtype == "category" and not knows_categories(one.dtype)
                and not is_integer_key(one)]
     found = dict(zip(unknown, compute(*(columns[i].unique() for i in unknown))))
-    return [with_categories(one, found[i].dtype, _abi.DK_CATEGORIES_RECODED) if i in found else one for i, one in enumerate(columns)]
+    return [with_categories(one, found[i].dtype, _abi.DK_CATEGORIES_RECODED) if i in found else one
+            for i, one in enumerate(columns)]
 
 
 class Categories:

@@ -61,7 +61,8 @@ def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
 
 
 def names_arrow_type(dtypes: Any) -> bool:
-    return any(isinstance(dtype_of_name(one), pd.ArrowDtype) for one in (dtypes if pd.api.types.is_list_like(dtypes) else [dtypes]))
+    listed = dtypes if pd.api.types.is_list_like(dtypes) else [dtypes]
+    return any(isinstance(dtype_of_name(one), pd.ArrowDtype) for one in listed)
 
 
 def with_own_strings(dtypes: Any) -> Any:

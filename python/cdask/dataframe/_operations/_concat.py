@@ -36,10 +36,13 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     from the same rows, their index values must be unique, and the result is sorted by index. Results of ``map_partitions`` may
     have duplicate index values if their indexes are all identical, and then keep their order.
 
-    With ``axis=1``, an unordered categorical index becomes a string index. With ``axis=0``, categorical columns whose categories
-    differ become plain values, as in pandas. If they are unordered and the first partition of one input is empty, they get the
-    union of the categories instead. Columns and indexes without a common type, such as numbers and strings, become Python
-    objects. A column of None or NaN takes the type of the others.
+    With ``axis=1``, an index of unknown, unordered categories becomes a string index.
+
+    With ``axis=0``, categorical columns whose categories differ become plain values, as in pandas. If they are unknown and
+    unordered, and the first partition of one input is empty, they get the union of the categories instead.
+
+    Columns and indexes without a common type, such as numbers and strings, become Python objects. A column of None or NaN takes
+    the type of the others.
 
     Follows :func:`dask.dataframe.concat`.
 
@@ -93,7 +96,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         given = [one.to_frame(unnamed if one.name is None else one.name) if one.ndim == 1 else one for one in given]
     if keys is not None and not ignore_index:
         if len(keys := list(keys)) != len(dfs):
-            raise ValueError(f"The length of the keys ({len(keys)}) must match the length of the objects to concatenate ({len(dfs)})")
+            raise ValueError(f"The length of the keys ({len(keys)}) must match that of the objects to concatenate ({len(dfs)})")
         keys = [key for key, one in zip(keys, dfs) if one is not None]
         if side_by_side:
             labels = pd.concat([operand(one)._meta.reset_index(drop=True) for one in given], axis=1, keys=keys).columns

@@ -55,9 +55,9 @@ class Joining(Collection):
         are joined on their indexes, only the overlapping partitions are loaded. An outer join is sorted by the key. Null keys
         match each other.
 
-        An outer join sorts unordered categories by value, and null keys last. An unordered categorical index of strings becomes
-        a string index. Numeric keys of different types are compared exactly, and the key of a right or outer join has a type that
-        holds both. Python objects match if they are equal, also beside a key of another type.
+        An outer join sorts unordered categories by value, and null keys last. An index of unknown, unordered string categories
+        becomes a string index. Numeric keys of different types are compared exactly, and the key of a right or outer join has a
+        type that holds both. Python objects match if they are equal, also beside a key of another type.
 
         Follows :meth:`dask.dataframe.DataFrame.merge`.
 

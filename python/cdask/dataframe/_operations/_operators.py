@@ -233,7 +233,7 @@ def or_by_pandas(operation, method):
     def either(self, other, *args, **kwargs):
         if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
-        if is_comparison and any(map(has_mixed_categories, self._types())):
+        if is_comparison and type(other) is not str and any(map(has_mixed_categories, self._types())):
             if (made := by_pandas(operation, self, other, args, kwargs)) is not None:
                 return made
         made = dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))

@@ -30,7 +30,8 @@ from ._arrow_backed import (
 from ._carried_labels import is_promised, type_of_labels, type_of_partition_labels, with_index_kind, with_plain_labels
 from ._categories import with_categories
 
-IN_TABLES = (_abi.DK_ID_BOOL, _abi.DK_ID_NUMBER, _abi.DK_ID_STRING, _abi.DK_ID_CATEGORY, _abi.DK_ID_TIMESTAMP, _abi.DK_ID_DURATION)
+IN_TABLES = (_abi.DK_ID_BOOL, _abi.DK_ID_NUMBER, _abi.DK_ID_STRING, _abi.DK_ID_CATEGORY, _abi.DK_ID_TIMESTAMP,
+             _abi.DK_ID_DURATION)
 
 
 def typed(column: Any, dtype: Any) -> Any:
