@@ -45,8 +45,8 @@ def with_names(lazy: Any, names: Any) -> Any:
 
 def with_columns_like(lazy: Any, columns: pd.Index) -> Any:
     """`lazy`, whose labels are those of `columns`, with their names and their dtype."""
-    inferred = _labels.columns_of(list(columns))
-    is_inferred = columns.nlevels > 1 or inferred.nlevels == 1 and inferred.dtype == columns.dtype
+    is_inferred = columns.nlevels > 1 or columns.inferred_type in ("string", "empty") or not len(columns) or (
+        (inferred := _labels.columns_of(list(columns))).nlevels == 1 and inferred.dtype == columns.dtype)
     return with_property(with_names(lazy, columns.names), DTYPE, None if is_inferred else columns.dtype)
 
 
@@ -55,6 +55,11 @@ def with_axis_of(lazy: Any, source: Any) -> Any:
     for which in NAMES, DTYPE:
         lazy = with_string(lazy, which, _abi.dk_frame_axis_property(source._frame, which))
     return lazy
+
+
+def with_names_of(lazy: Any, source: Any) -> Any:
+    """The same for other labels, which keep only the names."""
+    return with_string(lazy, NAMES, _abi.dk_frame_axis_property(source._frame, NAMES))
 
 
 def typed(labels: list[Any], dtype: Any) -> pd.Index | None:

@@ -239,7 +239,7 @@ def columns_of(labels: Sequence[Any], nlevels: int = 1) -> pd.Index:
     nparts = max((len(label) for label in labels if isinstance(label, tuple)), default=0)
     if nparts or nlevels > 1:
         nparts = max(nparts, nlevels)
-        whole = [label if isinstance(label, tuple) else (label,) for label in labels]
+        whole = map(parts_of, labels)
         return pd.MultiIndex.from_tuples([label + ("",) * (nparts - len(label)) for label in whole], names=[None] * nparts)
     if all(isinstance(label, str) for label in labels):
         return index_of_strings(tuple(labels)).copy(deep=True)  # programs write to `columns.values`
@@ -267,9 +267,13 @@ def listed(labels: Any, rows: Any = None) -> list[Any]:
     return [labels] if isinstance(labels, (str, bytes)) or not isinstance(labels, Iterable) else list(labels)
 
 
+def parts_of(label: Any) -> tuple:
+    return label if isinstance(label, tuple) else (label,)
+
+
 def below(key: Any, known: Iterable[Any]) -> dict[Any, tuple]:
     """The tuples among the labels that begin with `key`, each with its other parts."""
-    first = key if isinstance(key, tuple) else (key,)
+    first = parts_of(key)
     return {one: one[len(first):] for one in known if isinstance(one, tuple) and one[:len(first)] == first}
 
 

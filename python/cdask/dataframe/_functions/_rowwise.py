@@ -267,7 +267,8 @@ class Apart:
 
     def __init__(self, call: _tasks.Call, lazies: list[Collection]) -> None:
         self.call = call
-        self.parts = [(lazy._names(), isinstance(lazy, (FrameBase, RowBase)), isinstance(lazy, RowsBase)) for lazy in lazies]
+        self.parts = [(lazy.columns if isinstance(lazy, FrameBase) else lazy._names(), isinstance(lazy, (FrameBase, RowBase)),
+                       isinstance(lazy, RowsBase)) for lazy in lazies]
 
     def __call__(self, partition: pd.DataFrame) -> Any:
         things, at = [], 0

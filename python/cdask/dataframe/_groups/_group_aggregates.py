@@ -14,6 +14,7 @@ from pandas.api.typing import SeriesGroupBy
 from ... import _abi
 from ..._binding._ignored import TUNING
 from ..._binding._warnings import advise
+from ..._conversion import _axes, _labels
 from .._calls._same_rows import side_by_side
 from .._operations._distinct import spread_out
 from .._operations._group_keys import grouped
@@ -72,7 +73,8 @@ def names_of(functions: Any, of_groups: bool = False) -> list[str]:
 
 def listed(column: Any, functions: Any) -> list[tuple[Any, Any, Any]]:
     """The parts for a list of aggregates of one column; `column` is None for a series."""
-    return [(name if column is None else (column, name), column, plain(one[1] if isinstance(one, tuple) else one))
+    return [(name if column is None else (*_labels.parts_of(column), name), column,
+             plain(one[1] if isinstance(one, tuple) else one))
             for name, one in zip(names_of(functions, True), functions)]
 
 
@@ -182,6 +184,16 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
         made = None if args or named.keys() - {"meta"} else aggregated_by_builtin(groups, func, named.get("meta"))
         made = reduced_natively(groups, "agg", func, args, *without_dasks(named)) if made is None else made
         return reduced(groups, "agg", (func, *args), named) if made is None else made
+    made = aggregated_in_parts(groups, func, args, named)
+    return _axes.with_names_of(made, groups._rows) if isinstance(func, list) or is_flat_dict(func) else made
+
+
+def is_flat_dict(func: Any) -> bool:
+    return isinstance(func, dict) and not any(isinstance(one, (list, tuple, dict)) for one in func.values())
+
+
+def aggregated_in_parts(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> Any:
+    """agg() of a list, a dict or named aggregates."""
     parts = parts_of(groups, func, named)
     if func is not None and (args or named):
         return with_arguments(groups, func, parts, args, named)

@@ -6,7 +6,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._conversion import _carried
+from ..._conversion import _carried, _labels
 from .._calls._same_rows import columns_of
 from .._operations._logical_methods import lacks_kernels
 from ._group_columns import aggregated_by_pandas
@@ -59,4 +59,5 @@ def described(groups: Any, percentiles: Any, include: Any, exclude: Any) -> Any:
     parts = [(column, label) for column in (columns if own.ndim == 1 else [columns[i] for i in layout.columns])
              for label in layout.index]
     recipes = [statistic(groups, column, label, percentiles) for column, label in parts]
-    return Composed(groups, recipes).labelled([label if own.ndim == 1 else (one.name, label) for one, label in parts])
+    labels = [label if own.ndim == 1 else (*_labels.parts_of(one.name), label) for one, label in parts]
+    return Composed(groups, recipes).labelled(labels)

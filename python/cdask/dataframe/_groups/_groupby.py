@@ -54,7 +54,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
         self._is_series, self._rows, self._keys, self._options = isinstance(rows, SeriesBase), rows, keys, options
 
     def __getitem__(self, key: Any) -> Any:
-        is_one = not isinstance(key, (list, tuple, pd.Index))
+        is_one = not isinstance(key, (list, tuple, pd.Index)) or isinstance(key, tuple) and key in self._rows._names()
         if not is_one:
             key = list(key)
         if not self._keys:  # resampled rows, which have their own key

@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _labels
+from ..._conversion import _axes, _labels
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
 from .._calls._arguments import refuse
 from .._calls._same_rows import columns_of, side_by_side
@@ -39,6 +39,15 @@ class Affixed:
 
     def __call__(self, name: Any) -> str:
         return f"{self.prefix}{name}{self.suffix}"
+
+
+def with_renamed_columns(rows: Any, mapper: Any) -> Any:
+    """Each level of the columns is renamed by itself, unless a dict names the whole label."""
+    rename, has_levels = Renamed(mapper), any(isinstance(name, tuple) for name in rows._names()) and rows.columns.nlevels > 1
+    labels = [tuple(map(rename, name)) if has_levels and isinstance(name, tuple) and (callable(mapper) or name not in mapper)
+              else rename(name) for name in map(_labels.plain, rows._names())]
+    made = rows._renamed(labels)
+    return made if has_levels and made.columns.nlevels == 1 else _axes.with_names_of(made, rows)
 
 
 def relabelled(rows: Any, mapper: Any) -> Any:
@@ -138,7 +147,7 @@ class Columns(Collection):
         if columns is not None and not callable(columns):
             known = set(self._names())
             columns = {_labels.meant(old, known): new for old, new in columns.items()}
-        made = self if columns is None else self._renamed(map(Renamed(columns), map(_labels.plain, self._names())))
+        made = self if columns is None else with_renamed_columns(self, columns)
         return made if index is None else relabelled(made, index)
 
     @in_place
@@ -175,7 +184,8 @@ class Columns(Collection):
         made: Any = self
         if columns is not None:
             known = set(map(_labels.plain, self._names()))
-            wanted = {_labels.meant(name, known) for name in _labels.listed(columns)}
+            wanted = {_labels.meant(name, known) for name in _labels.listed(columns, self)}
+            wanted = {one for name in wanted for one in ([name] if name in known else _labels.below(name, known) or [name])}
             missing = [name for name in wanted if name not in known]
             if missing and errors == "raise":
                 raise KeyError(f"{missing} not found in axis")
@@ -338,7 +348,7 @@ class Columns(Collection):
         Series or DataFrame, or `default`
         """
         rows: Any = self
-        return rows[key] if set(_labels.listed(key)) <= set(self._names()) else default
+        return rows[key] if set(_labels.listed(key, self)) <= set(self._names()) else default
 
     def categorize(self, columns: Any = None, index: Any = None, split_every: Any = None) -> Any:
         """Converts string columns to categoricals. Their categories are computed now, so that `dtypes` has them.

@@ -101,12 +101,12 @@ class Distinct(Collection):
         rows: Any = self
         if not hasattr(rows, "columns"):
             return as_key(rows)
-        names = _labels.listed(subset)
+        names = _labels.listed(subset, self)
         return rows._assigned({name: as_key(rows[name]) for name, of in zip(rows._names(), rows._types())
                                if _carried.is_any(of) and (not names or name in names)})
 
     def _compared(self, subset: Any) -> Any:
-        names = _labels.listed(subset)
+        names = _labels.listed(subset, self)
         if names and not hasattr(self, "columns"):
             raise TypeError("a series got an unexpected keyword argument 'subset': it has no columns to choose from")
         return label_list(checked(self, names))

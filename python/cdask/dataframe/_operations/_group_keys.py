@@ -66,7 +66,7 @@ def keys_of(rows: Any, by: Any, level: Any) -> list[Series]:
         by = [by]
     if not len(by):
         raise ValueError("No group keys passed!")
-    return [key_of(rows, one) for one in by]
+    return [key_of(rows, one) for one in _labels.listed(by, rows)]
 
 
 def with_unified_keys(rows: Any, keys: list[Series]) -> tuple[Any, list[Series]]:

@@ -483,7 +483,7 @@ def side(what: str, data: Any) -> Any:
 def keys(what: str, names: Keys) -> Any:
     """Names of columns for the library.   Errors: TypeError."""
     names = _labels.listed(names)
-    strange = [name for name in names if not isinstance(name, str) and not _labels.is_value(name)]
+    strange = [name for name in names if not _labels.is_label(name)]
     if strange:
         raise TypeError(f"merge(): {what} takes names of columns, not {type(strange[0]).__name__}: add the values as a column "
                         "first, df.assign(key=...)")

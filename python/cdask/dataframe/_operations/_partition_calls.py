@@ -6,7 +6,7 @@ import pandas as pd
 
 from ... import _abi, _tasks
 from ..._computing import _replay
-from ..._conversion import _arrow, _carried, _logical, _values
+from ..._conversion import _arrow, _axes, _carried, _logical, _values
 from ..._computing._collections import compute
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
 from ...delayed import collect, delayed
@@ -218,6 +218,7 @@ class PartitionCalls(RowsBase):
         finally:
             _abi.dk_table_unref(table)
         rows = with_types(new_frame(made) if isinstance(meta, pd.DataFrame) else new_series(made), types)
+        rows = _axes.with_columns_like(rows, meta.columns) if meta.ndim == 2 else rows
         rows = with_marks_of(rows, self, marks_times)
         tell_of_strings(self, made=None if is_users_call else rows)
         if build is _abi.dk_map_rows:

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _carried, _labels
+from ..._conversion import _axes, _carried, _labels
 from .._calls._arguments import name_list
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import new_row, new_scalar
@@ -111,7 +111,9 @@ def described_numbers(columns: list[Any], layout: Any, parts: dict[str, float]) 
     numbers = side_by_side(columns, range(len(columns)))
     made = type(numbers)(_abi.dk_describe(numbers._frame, describe_options(parts)))
     made = made.astype(dict(enumerate(layout.dtypes if layout.ndim == 2 else [layout.dtype])))
-    return made._renamed([column.name for column in columns]) if layout.ndim == 2 else made[0].rename(layout.name)
+    if layout.ndim == 1:
+        return made[0].rename(layout.name)
+    return _axes.with_columns_like(made._renamed([column.name for column in columns]), layout.columns)
 
 
 def described(rows: Any, percentiles: Any, **options: Any) -> Any:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ... import _abi
-from ..._conversion import _labels
+from ..._conversion import _axes, _labels
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._arguments import label_list
 from .._calls._same_rows import side_by_side
@@ -22,7 +22,7 @@ KEEP_TOP = {"first": _abi.DK_KEEP_FIRST, "last": _abi.DK_KEEP_LAST, "all": _abi.
 
 def top(rows: Any, what: Any, n: int, columns: Any, keep: str) -> Any:
     """The first `n` rows in the order that `what` makes."""
-    names = _labels.listed(columns)
+    names = _labels.listed(columns, rows)
     if hasattr(rows, "columns") and not names:
         name = what.__name__.removeprefix("dk_")
         raise TypeError(f"{name}() missing 1 required positional argument: 'columns': {name}(5, 'x') looks at the column x")
@@ -175,7 +175,8 @@ class FrameRanking(Collection):
         if is_of_rows(rows, axis):
             return of_rows("rank", rows, method=method, ascending=ascending, pct=pct, na_option=na_option)
         names = rows._names()
-        return side_by_side([rows[name].rank(method, ascending, pct, na_option=na_option) for name in names], names)
+        ranks = [rows[name].rank(method, ascending, pct, na_option=na_option) for name in names]
+        return _axes.with_axis_of(side_by_side(ranks, names), rows)
 
     def nlargest(self, n: int = 5, columns: Any = None, split_every: Any = None, keep: str = "first") -> Any:
         """Returns the `n` rows with the largest values in `columns`, in descending order.

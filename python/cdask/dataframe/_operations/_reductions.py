@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _carried, _logical
+from ..._conversion import _axes, _carried, _logical
 from ..._support import _advice
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
 from ..._support._pandas_versions import holds_strings
@@ -301,6 +301,7 @@ def verdict(name: str) -> Callable:
             return three_valued(name, self)
         columns = [judged(column, name == "any", skipna) for column in columns_of(self)]
         rows = columns[0] if self.ndim == 1 else side_by_side(columns, self._names()) if columns else self
+        rows = _axes.with_axis_of(rows, self)
         found = reduced(rows, "sum")
         return found > 0 if name == "any" else found == 0
     return method

@@ -59,7 +59,8 @@ def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name
     known = set(frame._names())
     kept, names = ([_labels.meant(name, known) for name in _labels.listed(given)] for given in (id_vars, value_vars))
     names = [name for name in frame._names() if name not in kept] if value_vars is None else names
-    return melted(frame, kept, names, var_name, value_name)
+    made = _axes.with_names(melted(frame, kept, names, var_name, value_name), [None])
+    return _axes.with_columns_like(made, pd.Index(list(made), tupleize_cols=False))
 
 
 def without_values(example: Any, values: dict[Any, pd.Index]) -> Any:
@@ -277,7 +278,7 @@ class Reshaping(Collection):
         rows: Any = self
         if ignore_index:
             return rows.explode(column).reset_index(drop=True)
-        names = _labels.listed(column)
+        names = _labels.listed(column, self)
         if not any(_carried.is_objects(rows[name].dtype) for name in names):
             return self
         if len(set(names)) == len(names) and all(is_exploded_natively(rows[name]) for name in names):
