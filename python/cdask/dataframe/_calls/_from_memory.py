@@ -8,7 +8,6 @@ from ..._conversion import _arrow, _axes, _carried, _logical, _nested
 from ..._conversion._date32 import with_day_counts
 from ..._binding._lifetime import Lazy
 from ..._support._pandas_versions import is_str
-from ..._conversion._extensions import is_extension
 from ..._conversion._type_info import is_categorical
 from ..._conversion._uuids import with_uuids
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
@@ -194,10 +193,7 @@ def with_categories_as_in(rows, data):
 
 def with_known_missing(rows, data):
     """Lazy `rows` of `data`. Columns without any value become literals, which take the type of other columns in concat()."""
-    first = data.iloc[:1]
-    has_extension = any(map(is_extension, rows._types()))  # which may refuse NumPy
-    is_missing = first.isna().to_numpy() if has_extension else pd.isna(first.to_numpy())
-    if data.ndim == 2 and not data.columns.is_unique or len(data) and not is_missing.any():
+    if data.ndim == 2 and not data.columns.is_unique or len(data) and not data.iloc[:1].isna().to_numpy().any():
         return rows
     frame = rows if data.ndim == 2 else rows.to_frame("0")
     columns = [data] if data.ndim == 1 else [column for _, column in data.items()]
