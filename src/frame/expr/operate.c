@@ -69,8 +69,7 @@ static dk_status align(dk_context *dk, struct meeting *meeting, const struct row
         .left = left,
         .right = right,
     };
-    bool is_encoded = type_is_logical(left->index_type) || type_is_logical(right->index_type) ||
-                      left->index_type == OBJECT_TYPE || right->index_type == OBJECT_TYPE;
+    bool is_encoded = type_is_foreign(left->index_type) || type_is_foreign(right->index_type);
     DK_TRY(check_levels(left, right, err));
     if (is_encoded && type_without_arrow(left->index_type) != type_without_arrow(right->index_type))
         return error_set(

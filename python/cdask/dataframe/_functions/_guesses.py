@@ -92,7 +92,7 @@ def conformed(column: pd.Series, wanted: Any, family: str, is_real: bool) -> pd.
 def conformed_categories(column: pd.Series, wanted: Any, is_real: bool) -> pd.Series | None:
     """The library unites the categories of all partitions, which therefore need one type. Expected strings may be made up."""
     found, expected = column.cat.categories, wanted.categories
-    if found.inferred_type in MIXED:
+    if found.inferred_type in MIXED and column.dtype != wanted:
         return None
     if not len(found) or not len(expected) or found.dtype == expected.dtype or family_of(expected) != "number" and not is_real:
         return column

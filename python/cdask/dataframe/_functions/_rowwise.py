@@ -194,6 +194,8 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     if hasattr(column, "columns"):
         return side_by_side([matched(rows, column[name]) for name in column._names()], column._names())
     meta = pd.Series(dtype=column.dtype, name=column.name)
+    if isinstance(column, SeriesBase) and _carried.is_extension(column.dtype):
+        meta = column._meta
     if isinstance(column, pd.Series) and column.dtype == object:  # only values tell what objects are
         meta = sample_of(column.dropna())
     if is_matched_by_position(rows, column):

@@ -103,7 +103,7 @@ class Distinct(Collection):
             return as_key(rows)
         names = _labels.listed(subset, self)
         return rows._assigned({name: as_key(rows[name]) for name, of in zip(rows._names(), rows._types())
-                               if _carried.is_any(of) and (not names or name in names)})
+                               if _carried.is_pickled(of) and (not names or name in names)})
 
     def _compared(self, subset: Any) -> Any:
         names = _labels.listed(subset, self)
