@@ -537,12 +537,10 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
 
     @columns.setter
     def columns(self, names):
-        axis = names if isinstance(names, pd.Index) else None
-        names, count = list(names), len(self._names())
+        names, count = names if isinstance(names, pd.Index) else list(names), len(self._names())
         if len(names) != count:
             raise ValueError(f"Length mismatch: Expected axis has {count} elements, new values have {len(names)} elements")
-        made = self._renamed(names)
-        self._handle = (made if axis is None else _axes.with_columns_like(made, axis))._handle
+        self._handle = self._renamed(names)._handle
 
     @property
     def dtypes(self):

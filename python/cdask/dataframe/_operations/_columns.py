@@ -108,7 +108,9 @@ class Columns(Collection):
     __slots__ = ()
 
     def _renamed(self, names: Any) -> Any:
-        return side_by_side(columns_of(self), list(names)) if self._names() else self
+        """The same columns with other labels. A pandas.Index also gives its names and its dtype."""
+        made = side_by_side(columns_of(self), list(names)) if self._names() else self
+        return _axes.with_columns_like(made, names) if isinstance(names, pd.Index) else made
 
     @property
     def iloc(self) -> Choice:

@@ -100,7 +100,7 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         keys = [key for key, one in zip(keys, dfs) if one is not None]
         if side_by_side:
             labels = pd.concat([operand(one)._meta.reset_index(drop=True) for one in given], axis=1, keys=keys).columns
-            return concat(given, axis, join, sort=sort)._renamed(list(labels))
+            return concat(given, axis, join, sort=sort)._renamed(labels)
         given = [with_outer_level(operand(one), key) for one, key in zip(given, keys)]
     if ignore_order and not side_by_side and len(given) > 1:
         given = with_united_categories([operand(one) for one in given])

@@ -8,6 +8,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
+from ..._conversion import _axes
 from .._calls._arguments import name_list
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import side_by_side
@@ -36,7 +37,6 @@ def with_common_type(columns: list[Any]) -> list[Any]:
 def melted(frame: Any, kept: list[Any], stacked: list[Any], var_name: Any, value_name: Any) -> Any:
     """Labels of any type pass through the library as their positions."""
     nlevels = frame.columns.nlevels
-    var_name = "variable" if var_name is None and nlevels == 1 else var_name
     # Among several levels, the library's name "k" is pandas' ("k", "").
     whole = {name: label for name, label in zip(frame._names(), frame.columns, strict=True)
              if nlevels > 1 and not isinstance(name, tuple)}
@@ -56,4 +56,5 @@ def melted(frame: Any, kept: list[Any], stacked: list[Any], var_name: Any, value
         levels = [stacked] if nlevels == 1 else list(zip(*stacked, strict=True))
         typed = [pd.Series(level, dtype=of) for level, of in zip(levels, like.dtypes.iloc[len(kept):-1], strict=False)]
         variables = [rowwise(functools.partial(labels_at, labels=labels), made["variable"], meta=labels) for labels in typed]
-    return side_by_side([*(made[name] for name in ids), *variables, made["value"]], list(like.columns))
+    made = side_by_side([*(made[name] for name in ids), *variables, made["value"]], list(like.columns))
+    return _axes.with_columns_like(made, like.columns)

@@ -33,7 +33,7 @@ EXACT_AGGREGATES = ("sum", "count", "min", "max", "first", "last", "nunique")
 def named(made: Any, values: pd.Index, name: Any) -> Any:
     """`made`, whose columns are those of these values, with them as their labels."""
     labels = values.astype(object).where(values.notna(), float("nan")) if values.hasnans else values
-    made = _axes.with_names(made._renamed(labels), [name])
+    made = _axes.with_names(made._renamed(list(labels)), [name])
     return made if values.dtype == object else _axes.with_columns_like(made, values.rename(name))
 
 

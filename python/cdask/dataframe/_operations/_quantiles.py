@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _axes, _carried, _labels
+from ..._conversion import _carried, _labels
 from .._calls._arguments import name_list
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import new_row, new_scalar
@@ -44,11 +44,13 @@ def quantile_row(rows: Any, part: float) -> Row:
                     lambda: one_row({name: quantile(rows[name], part) for name in rows._names()}))
 
 
-def under_each_other(row: pd.DataFrame, parts: list[float], names: list[Any], is_series: bool) -> Any:
+def under_each_other(row: pd.DataFrame, parts: list[float], names: Any, is_series: bool) -> Any:
     """A row with so many values of each column as a table with a row for each of them."""
     columns = [row.iloc[:, i * len(parts):(i + 1) * len(parts)].T.iloc[:, 0].array for i in range(len(names))]
     index = pd.Index(parts, dtype=float)
-    return pd.Series(columns[0], index, name=names[0]) if is_series else pd.DataFrame(dict(zip(names, columns)), index)
+    if is_series:
+        return pd.Series(columns[0], index, name=names[0])
+    return pd.DataFrame(dict(enumerate(columns)), index).set_axis(names, axis=1)
 
 
 def quantiles(rows: Any, parts: list[float]) -> Any:
@@ -58,7 +60,7 @@ def quantiles(rows: Any, parts: list[float]) -> Any:
         return on_all_rows("quantile", rows, parts)
     found = [quantile(column, part) for column in columns_of(rows) for part in parts]
     row = one_row({str(i): one for i, one in enumerate(found)})
-    return rows_of(row).map_partitions(under_each_other, parts, names, is_series)
+    return rows_of(row).map_partitions(under_each_other, parts, names if is_series else rows.columns, is_series)
 
 
 # ---- summaries ----
@@ -111,9 +113,7 @@ def described_numbers(columns: list[Any], layout: Any, parts: dict[str, float]) 
     numbers = side_by_side(columns, range(len(columns)))
     made = type(numbers)(_abi.dk_describe(numbers._frame, describe_options(parts)))
     made = made.astype(dict(enumerate(layout.dtypes if layout.ndim == 2 else [layout.dtype])))
-    if layout.ndim == 1:
-        return made[0].rename(layout.name)
-    return _axes.with_columns_like(made._renamed([column.name for column in columns]), layout.columns)
+    return made._renamed(layout.columns) if layout.ndim == 2 else made[0].rename(layout.name)
 
 
 def described(rows: Any, percentiles: Any, **options: Any) -> Any:

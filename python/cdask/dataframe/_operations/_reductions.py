@@ -335,7 +335,7 @@ def place(name: str) -> Callable:
         values = side_by_side(columns, range(len(columns)))
         if (labels := rows.index.to_series()).dtype == "category":
             values = values.set_index(as_values(labels), sort=False)
-        values = values._renamed(rows._names()) if hasattr(rows, "columns") else values[0].rename(rows.name)
+        values = values._renamed(rows.columns) if hasattr(rows, "columns") else values[0].rename(rows.name)
         return complete(reduced(values, name), rows, skipna)
     return method
 

@@ -59,8 +59,7 @@ def melt(frame: DataFrame, id_vars: Any = None, value_vars: Any = None, var_name
     known = set(frame._names())
     kept, names = ([_labels.meant(name, known) for name in _labels.listed(given)] for given in (id_vars, value_vars))
     names = [name for name in frame._names() if name not in kept] if value_vars is None else names
-    made = _axes.with_names(melted(frame, kept, names, var_name, value_name), [None])
-    return _axes.with_columns_like(made, pd.Index(list(made), tupleize_cols=False))
+    return melted(frame, kept, names, var_name, value_name)
 
 
 def without_values(example: Any, values: dict[Any, pd.Index]) -> Any:
