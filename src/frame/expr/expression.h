@@ -216,8 +216,8 @@ struct expressions {
     atomic_ullong disabled_rules;         /* of the optimizer, one bit each */
     struct known_facts facts[FACTS_KEPT]; /* under the lock of the nodes, too */
     uint64_t nfacts;                      /* so far: the next one takes the oldest one's place */
-    struct vector nested_types;           /* (nested_types.c), under the lock of the nodes, */
-    struct arena nested_arena;            /* and their names and trees */
+    struct vector type_slots;             /* (types.c), under the lock of the nodes, */
+    struct arena nested_arena;            /* and the trees of nested types */
     struct sample_cache samples;
     struct footer_cache *footers; /* of Parquet files, under the lock of the nodes */
     struct dk_expression nomem;   /* for when there is no memory to say so */

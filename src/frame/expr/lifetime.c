@@ -18,7 +18,7 @@ struct expressions *expressions_new(struct memory *memory)
     expressions->nomem.error = &nomem;
     expressions->nomem.node.refs = 1;
     nodes_init(&expressions->nodes, memory);
-    vector_init(&expressions->nested_types, memory, sizeof(struct type_slot));
+    vector_init(&expressions->type_slots, memory, sizeof(struct type_slot));
     arena_init(&expressions->nested_arena, memory);
     expressions->programs.lock = expressions->files.lock = &expressions->nodes.lock;
     return expressions;
@@ -34,7 +34,7 @@ void expressions_free(struct expressions *expressions)
         column_unref(expressions->samples.columns[i]);
     footer_cache_free(expressions->footers);
     nodes_deinit(&expressions->nodes);
-    vector_deinit(&expressions->nested_types);
+    vector_deinit(&expressions->type_slots);
     arena_deinit(&expressions->nested_arena);
     memory_free(expressions->memory, expressions, sizeof(*expressions));
 }

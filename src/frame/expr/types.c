@@ -17,9 +17,9 @@ struct type_node {
 /* NULL: no type has had that number. */
 static struct type_node **slot_of(struct expressions *expressions, dk_type family, size_t number)
 {
-    if (!number || number > expressions->nested_types.count)
+    if (!number || number > expressions->type_slots.count)
         return NULL;
-    struct type_slot *slot = (struct type_slot *)expressions->nested_types.data + number - 1;
+    struct type_slot *slot = (struct type_slot *)expressions->type_slots.data + number - 1;
     return type_base(family) == DK_CATEGORY ? &slot->categorical : &slot->lasting;
 }
 
@@ -69,7 +69,7 @@ static dk_status add_number(struct expressions *expressions, struct type_node *n
                          "a context holds at most %zu such types as this %s: open another one",
                          number - 1, dk_type_name(family));
     if (!slot_of(expressions, family, number) &&
-        vector_append(&expressions->nested_types, &(struct type_slot){0}, 1) != DK_OK)
+        vector_append(&expressions->type_slots, &(struct type_slot){0}, 1) != DK_OK)
         return error_nomem(err);
     DK_TRY(parse_parameters(expressions, &node->type, err));
     node->type.handle = type_numbered(family, number);
