@@ -286,6 +286,12 @@ static dk_status keyed(dk_context *dk, struct trial *trial)
     dk_frame sums = dk_sum(dk_groupby_keys(prices, keys, 2, false));
     DK_TRY(compute_rows(dk_sum(dk_groupby_keys(prices, keys + 1, 1, true)), 4));
     DK_TRY(compute_rows(dk_index_level(sums, 1), 3));
+    const dk_frame levels[] = {dk_rename(keys[0], "a"), dk_rename(keys[1], "b")};
+    dk_frame renamed = dk_set_index(dk_with_axis_property(sums, DK_COLUMNS_NAMES, "measure"),
+                                    dk_multi_index(dk_index(sums), levels, 2),
+                                    &(dk_set_index_options){.no_sort = true});
+    DK_TRY(compute_rows(dk_col(dk_reset_index(renamed, false), "b"), 3));
+    assert_string_equal(dk_frame_axis_property(renamed, DK_COLUMNS_NAMES), "measure");
     DK_TRY(compute_rows(dk_reset_index(sums, false), 3));
     if (built(sums) == DK_OK)
         assert_int_equal(dk_frame_index_nlevels(sums), 2);

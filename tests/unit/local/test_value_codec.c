@@ -149,9 +149,9 @@ static void assert_table_equal(const dk_table *a, const dk_table *b)
     assert_int_equal(a->ncolumns, b->ncolumns);
     assert_int_equal(a->is_series, b->is_series);
     assert_int_equal(a->index == NULL, b->index == NULL);
-    assert_int_equal(a->index_name == NULL, b->index_name == NULL);
-    if (a->index_name)
-        assert_string_equal(a->index_name, b->index_name);
+    assert_int_equal(a->index_fields.name == NULL, b->index_fields.name == NULL);
+    if (a->index_fields.name)
+        assert_string_equal(a->index_fields.name, b->index_fields.name);
     if (a->index)
         assert_column_equal(&a->index->view, &b->index->view);
     for (int32_t i = 0; i < a->ncolumns; i++) {
