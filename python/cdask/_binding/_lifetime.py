@@ -7,14 +7,19 @@ from .. import _abi, _context
 from .._support import _upcalls
 
 
+class OwnedFrame(_abi.dk_frame):
+    """Forgets its expression when it is deleted. So the frame of a temporary object lasts for the call that it is passed to."""
+
+    __del__ = _context.finalizer(_abi.dk_forget)
+
+
 class Handle:
-    """A C frame, which is forgotten when this object is deleted.
+    """A C frame, and what Python knows of it.
 
     Errors: raises the error that the frame carries, if it could not be built.
     """
 
     frame = None  # if it could not be built
-    _as_parameter_ = _abi.dk_frame()
     names = None  # of the columns, once somebody has asked for them
     kinds = None  # their types in the library, likewise
     dask_graph = None  # once Dask has asked for it
@@ -36,9 +41,7 @@ class Handle:
                 raise _errors.exception(error[0])  # in a variable it would make a cycle that keeps the callers' frames alive
             finally:
                 _abi.dk_forget(frame)
-        self.frame = self._as_parameter_ = frame
-
-    __del__ = _context.finalizer(_abi.dk_forget)
+        self.frame = OwnedFrame.from_buffer_copy(frame)
 
 
 def as_persisted(lazy):
