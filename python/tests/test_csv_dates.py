@@ -483,14 +483,17 @@ def test_formats_without_directives(tmp_path: Path, pattern: str, text: str, mea
     assert dd.read_csv(path, date_format=pattern).day.compute()[0] == text
 
 
-@pytest.mark.parametrize(("offsets", "cause"), [(["+05:53"], r"no supported time zone .* \+05:53"),
-                                                (["+01:00", "+02:00"], "several UTC offsets")])
+@pytest.mark.parametrize(("offsets", "cause"), [(["+01:00", "+02:00"], "several UTC offsets")])
 def test_offsets_without_a_zone(tmp_path: Path, offsets: list[str], cause: str) -> None:
     """The warning says why they are text, and its advice gives the times."""
     texts = [f"2024-01-31T10:00:00{offset}" for offset in offsets]
     with pytest.raises(DataWarning, match=f"{cause}.*out of parse_dates") as caught:
         read(tmp_path / "a.csv", texts)
     assert as_advised(tmp_path / "a.csv", caught.value).day.compute().tolist() == list(map(pd.Timestamp, texts))
+
+
+def test_an_offset_of_any_minutes(tmp_path: Path) -> None:
+    assert str(read(tmp_path / "a.csv", ["2024-01-31T10:00:00+05:53"])[0]) == "2024-01-31 10:00:00+05:53"
 
 
 @pytest.mark.parametrize("form", ["2016-12-31 23:59:{}", "2016-12-31T23:59:{}.5Z", "31.12.2016 23:59:{}"])

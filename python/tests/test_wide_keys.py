@@ -54,3 +54,9 @@ def test_merge_asof(wide):
     made = dd.merge_asof(lazy, lazy.assign(earlier=lazy.row), on="row", by=keys, allow_exact_matches=False)
     expected = rows.groupby(keys, dropna=False).row.shift(fill_value=-1)
     assert made[["row", "earlier"]].compute().sort_values("row").earlier.fillna(-1).tolist() == expected.tolist()
+
+
+def test_groupby(wide):
+    lazy, rows, keys = wide
+    made, expected = (df.groupby(keys, dropna=False).row.sum().reset_index() for df in (lazy, rows))
+    pd.testing.assert_frame_equal(made.compute(), expected)
