@@ -238,7 +238,7 @@ def persist(lazies, **options):
     once."""
     kept = (_abi.dk_frame * len(lazies))()
     chosen = Options(**options)
-    _replay.prepare(settles=chosen.cluster is not None)
+    _replay.prepare(chosen.cluster is not None, chosen.cluster)
     with Told():
         run_on(_abi.dk_persist, lazies, chosen, kept, discard=lambda: [*map(_abi.dk_forget, kept)])
         return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
@@ -267,7 +267,7 @@ def frame_array(lazies):
 def run_on(function, lazies, options, *out, discard=None):
     """Makes a function of the library compute into `out`, which has a place for each lazy object."""
     if _replay.is_recording() and len(lazies) > 1 and any(map(_replay.commits, lazies)):
-        _replay.prepare(settles=True)
+        _replay.prepare(True, options.cluster or options.name)
     try:
         perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
     except _replay.Misfit as misfit:
@@ -412,12 +412,14 @@ def perform(options, function, *arguments, discard=None):
 def journaled(options, expressions, has_futures):
     """A block whose tasks keep their results, if the running call may have to restart."""
     if options.is_streamed or not _replay.is_recording():
-        return _kept_results.holding(None)
-    _replay.prepare()
+        return _kept_results.holding(None if options.is_streamed else False)
+    _replay.prepare(False, options.cluster or options.name)
+    if not _replay.may_repeat_effects():
+        return _kept_results.holding(False)
     journal = _replay.journal()
     journal.expressions.append(expressions)
     journal.is_reachable &= not options.foreign_get
-    return _kept_results.holding(journal.next_run(options.cluster, options.is_processes, has_futures))
+    return _kept_results.holding(journal.next_run(options.cluster, options.is_processes, has_futures, _replay.awaited_guesses()))
 
 
 def _perform(options, call):

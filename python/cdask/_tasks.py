@@ -156,8 +156,12 @@ def _run_once(call, site, arguments, is_on_worker):
         return _awaited(answer) if is_on_worker else answer
 
     function = getattr(call, "function", None)
-    is_identity = type(function) is types.FunctionType and "is_identity" in vars(function)
-    return run() if is_identity else _kept_results.once(site, None, run, _values.sizeof)
+    if type(function) is types.FunctionType and "is_identity" in vars(function):
+        return run()
+    if type(site) is bytes:  # of a RecordedCall
+        from ._computing._inputs import delayed_once
+        return delayed_once(site, arguments, run)
+    return _kept_results.once(site, None, run, _values.sizeof)
 
 
 def _run_here(task, args, nargs, result, error, is_on_worker, is_watched=False):
@@ -176,7 +180,7 @@ def _run_here(task, args, nargs, result, error, is_on_worker, is_watched=False):
             result[0] = _values.partition_value(answer)
         else:
             object_of, value_of = getattr(call, "conversions", _CONVERSIONS)
-            if _kept_results.ticket.get() or _kept_results.offered:
+            if _kept_results.is_active():
                 answer = _run_once(call, site or site_of(call), [object_of(one) for one in args[1:nargs]], is_on_worker)
             else:
                 answer = call.run([object_of(one) for one in args[1:nargs]] if nargs > 1 else [])

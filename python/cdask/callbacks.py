@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from . import _abi
 from ._computing._watching import Watcher
+from ._computing import _replay
 from ._conversion import _values
 
 __all__ = ["Callback", "add_callbacks"]
@@ -64,7 +65,7 @@ class Callback(Watcher):
         return tuple(getattr(self, name, None) for name in NAMES)
 
     def _telling(self, options: Any) -> Telling:
-        return Telling(self._callback, options)
+        return Telling(self._callback, options, id(self))
 
 
 class add_callbacks:
@@ -98,9 +99,10 @@ class Task(NamedTuple):
 
 
 class Telling:
-    """One computation, as the functions of a Callback are told of it."""
+    """One computation, as the functions of a Callback are told of it. A restart with corrected types continues it."""
 
-    def __init__(self, functions: tuple[Callable | None, ...], options: Any) -> None:
+    def __init__(self, functions: tuple[Callable | None, ...], options: Any, owner: int) -> None:
+        self.owner, self.failed = owner, _replay.observers()
         self.start, self.start_state, self.pretask, self.posttask, self.finish = functions
         self.cancel, self.wanted, self.names, self.dsk = options.cancel, options.wanted, options.names, options.dsk
         self.problem: BaseException | None = None
@@ -132,6 +134,11 @@ class Telling:
         if self.dsk is None:
             functions = {self.keys[id]: _abi.dk_graph_function(graph, _abi.dk_task_id(id)).decode() for id in ids}
             self.dsk = {key: Task(key, functions[key], frozenset(needed)) for key, needed in self.needed.items()}
+        if self.failed and (earlier := self.failed.pop(self.owner, None)):
+            earlier.dsk.update(self.dsk)
+            earlier.state.update(state_of(self.needed))
+            self.dsk, self.state = earlier.dsk, earlier.state
+            return
         if self.start:
             self.start(self.dsk)
         self.state = state_of(self.needed)
@@ -179,8 +186,15 @@ class Telling:
             self.state["waiting_data"].pop(key, None)
 
     def _end(self, graph: Any, status: int) -> None:
-        if self.finish:
+        if status != _abi.DK_OK and self.failed is not None:
+            self.failed[self.owner] = self
+        elif self.finish:
             self.finish(self.dsk, self.state, status != _abi.DK_OK or self.problem is not None)
+
+    def fail(self) -> None:
+        """No restart has followed its failure."""
+        if self.finish:
+            self.finish(self.dsk, self.state, True)
 
 
 def take(ready: list[Any], key: Any) -> None:

@@ -4,6 +4,7 @@ import datetime
 import functools
 import os
 import sqlite3
+import threading
 import warnings
 
 import dask
@@ -16,6 +17,7 @@ import cdask
 import cdask.dataframe as dd
 import cdask.distributed
 from cdask._computing import _kept_results
+from cdask.callbacks import Callback
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 DATA = pd.DataFrame({"id": range(1000, 1160), "n": [2] * 159 + [7]})  # dummy rows have smaller ids
@@ -121,6 +123,12 @@ def test_futures_are_pending_during_a_restart():
         assert client.submit(list, futures).result() == [318.5, 2, 108]
 
 
+def test_the_first_partition_runs_on_the_client_that_computes(tmp_path):
+    df = dd.from_pandas(DATA, 3).map_partitions(noting(tmp_path / "calls"), meta={"id": int, "n": int})
+    with cdask.distributed.Client(n_workers=1, set_as_default=False, dashboard_address=None) as client:
+        assert len(client.compute(df).result()) == len(DATA) and noted(tmp_path / "calls") == IDS
+
+
 def test_equal_partitions_get_a_call_each():
     rows = dd.from_pandas(pd.Series([0] * 6, index=[0] * 6), npartitions=1)
     df = dd.concat([rows] * 4).map_partitions(lambda part: part.astype(str) + os.urandom(8).hex(), meta=(None, int))
@@ -135,6 +143,68 @@ def test_beyond_the_bound_a_warning_comes_before_any_second_call():
         with pytest.raises(UserWarning, match="called twice"):
             df.sum().compute()
     assert len(seen) == len(set(seen)) and df.max().compute() == 3.5
+
+
+def late(npartitions=4):
+    return dd.from_pandas(DATA, npartitions).n.map_partitions(halved, meta=DATA.n)
+
+
+@pytest.mark.parametrize("scheduler", ["sync", "threads"])
+def test_a_later_function_gives_results_of_the_widened_type_only(scheduler):
+    with warnings.catch_warnings(record=True) as told:
+        warnings.simplefilter("always")
+        seen = []
+        made = late().map_partitions(lambda n: seen.append(n.dtype) or n.astype(str), meta=DATA.n.astype(str))
+        assert set(made.compute(scheduler=scheduler)) == {"1.0", "2.0", "3.5"}
+    assert (len(seen) > 4) == any("called twice" in str(one.message) for one in told)
+
+
+@pytest.mark.parametrize("order", [[0, 1, 2, 3], [3, 2, 1, 0]])
+def test_delayed_calls_get_each_partition_in_its_own_type(order):
+    kinds = [cdask.delayed(lambda n: n.dtype.kind)(part) for part in late().partitions[order].to_delayed()]
+    assert cdask.compute(kinds, scheduler="sync")[0] == ["iiif"[i] for i in order]
+
+
+def test_a_delayed_call_is_neither_repeated_nor_reused_for_other_rows():
+    called = threading.Event()
+    rows = dd.from_pandas(DATA, 2).n.map_partitions(lambda n: halved(n) if n.max() < 5 or called.wait() else n, meta=DATA.n)
+    calls = [cdask.delayed(lambda n: called.set() or n.iloc[0])(part) for part in rows.astype(str).to_delayed()]
+    with pytest.raises(TypeError, match="must not run twice"):
+        cdask.compute(calls, num_workers=2)
+
+
+def test_an_early_result_is_not_that_of_an_unrelated_computation():
+    source = [DATA]
+    loaded = cdask.delayed(lambda: source[0])()
+    df = dd.from_delayed([loaded], meta={"id": int, "n": int})
+    assert df.index.name is None
+    source[0] = DATA[:1]
+    assert len(loaded.compute()) == 1
+
+
+def test_an_open_index_after_a_large_shuffle_repeats_no_call(tmp_path):
+    seen, rows = [], pd.DataFrame({"k": [0, 1] * 100_000, "n": 1})
+    df = dd.from_pandas(rows, 8).map_partitions(lambda part: seen.append(len(part)) or part, meta=rows[:0])
+    made = df.groupby("k").n.apply(lambda n: pd.Series({"all": n.sum()}), meta=("n", int))
+    with cdask.config.set(memory_budget="16MB", temporary_directory=str(tmp_path)):
+        assert made.compute().tolist() == [100_000] * 2
+    assert sum(seen) == len(rows) and not list(tmp_path.glob("cdask-results-*"))
+
+
+def test_columns_and_types_that_meta_leaves_open(tmp_path):
+    df, note = dd.from_pandas(DATA, 3), noting(tmp_path / "calls")
+    assert list(df.map_partitions(lambda part: part.set_index("id"), meta={"n": int}).reset_index().columns) == ["id", "n"]
+    df["m"] = df.apply(lambda row: note(row).n, axis=1, meta=object)
+    assert df.dtypes["m"] == "int64" and df.m.sum().compute() == 325 and noted(tmp_path / "calls") == IDS
+
+
+def test_callbacks_see_one_computation():
+    ends = []
+    with Callback(finish=lambda dsk, state, has_failed: ends.append(has_failed)):
+        late().compute()
+        with pytest.raises(ZeroDivisionError):
+            late().map_partitions(lambda n: 1 // 0, meta=DATA.n).compute()
+    assert ends == [False, True]
 
 
 def test_results_are_freed_with_the_computation():

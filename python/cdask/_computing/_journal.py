@@ -57,12 +57,13 @@ class Journal:
         self.clients: weakref.WeakSet[Any] = weakref.WeakSet()
         self.earlier: set[Journal] = set()  # of the failed work on a cluster that this computation takes over
         self.expressions: list[Any] = []  # the id() of a delayed call is its site, and must stay taken
+        self.sites: set[Any] = set()  # that had results when it was stopped
         self.reuses, self.is_reachable = False, True
 
     def at_end(self, function: Callable, *args: Any) -> weakref.finalize:
         return weakref.finalize(self, lambda pid: pid == os.getpid() and function(*args), self.pid)
 
-    def next_run(self, client: Any, forks: bool, has_futures: bool) -> _kept_results.Ticket:
+    def next_run(self, client: Any, forks: bool, has_futures: bool, awaited: frozenset[bytes]) -> _kept_results.Ticket:
         if not self.runs:
             self.at_end(free, self.name, self.clients).atexit = False
         if client is not None:
@@ -74,7 +75,7 @@ class Journal:
             self.publish()
         self.runs[run := os.urandom(8).hex()] = has_futures
         limit = limit_within(_abi.dk_context_memory(_context.current()).budget)
-        return _kept_results.Ticket(self.name, run, limit, self.folder if forks else None)
+        return _kept_results.Ticket(self.name, run, limit, self.folder if forks else None, awaited)
 
     def listings(self, stops: bool) -> list[tuple[str | None, Any]]:
         found: list[tuple[str | None, Any]] = []
@@ -90,6 +91,7 @@ class Journal:
         self.reuses = True
         while not all(listings := [listing for _, listing in self.listings(True)]):
             time.sleep(0.02)
+        self.sites = {site for found, _ in listings for (site, _), _ in found}
         return self.is_reachable and all(is_complete for _, is_complete in listings)
 
     def publish(self, is_offered: bool = False) -> None:

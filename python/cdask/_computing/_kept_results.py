@@ -9,14 +9,17 @@ import contextlib
 import contextvars
 import dataclasses
 import fcntl
+import itertools
 import os
 import pickle
 import socket
+import tempfile
 import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from .. import config
 from .._serializing import _pickling
 from .._support import _forked, _upcalls
 
@@ -31,6 +34,7 @@ class Ticket(NamedTuple):
     run: str
     limit: int  # of the bytes that a process keeps
     folder: Path | None  # for forked workers, which end with the run
+    awaited: frozenset[bytes]  # guesses that are likely wrong. Until a result confirms each, what exceeds the limit goes to files
 
 
 class Place(NamedTuple):
@@ -57,19 +61,35 @@ class Store:
     nbytes: int = 0
     running: int = 0
     is_complete: bool = True
+    confirmed: set[bytes] = dataclasses.field(default_factory=set)  # guesses
+    overflow: tempfile.TemporaryDirectory[str] | None = None
 
     def give_up(self) -> None:
-        self.entries, self.nbytes, self.is_complete = [], 0, False
+        """What a restart has been promised stays."""
+        self.is_complete = False
+        if not self.places:
+            self.entries, self.nbytes, self.overflow = [], 0, None
+
+    def add(self, entry: Entry, nbytes: int, held: Ticket) -> None:
+        with _lock:
+            if self.nbytes <= held.limit or held.awaited <= self.confirmed:  # the next call drops any excess
+                self.entries.append(entry)
+                self.nbytes += nbytes
+                return
+            self.overflow = folder = self.overflow or tempfile.TemporaryDirectory(
+                prefix="cdask-results-", dir=config.get("temporary_directory", None), ignore_cleanup_errors=True)
+        write(Path(folder.name), entry)
 
 
-ticket: contextvars.ContextVar[Ticket | None] = contextvars.ContextVar("ticket", default=None)
+# None: the computation cannot restart, but may claim what is offered. False: it has nothing to do with kept results.
+ticket: contextvars.ContextVar[Ticket | Literal[False] | None] = contextvars.ContextVar("ticket", default=None)
 offered: dict[str, Store] = {}  # those whose places any computation may claim
 _stores: dict[str, Store] = {}
 _lock = _forked.guarded(threading.RLock())
 
 
 @contextlib.contextmanager
-def holding(held: Ticket | None) -> Iterator[None]:
+def holding(held: Ticket | Literal[False] | None) -> Iterator[None]:
     token = ticket.set(held)
     try:
         yield
@@ -85,53 +105,80 @@ def key_of(site: Any, inputs: Any) -> Key:
     return site, 0 if inputs is None else hash(inputs)
 
 
-def once(site: Any, inputs: Any, call: Callable[[], Any], size_of: Callable[[Any], int]) -> Any:
+def is_active() -> bool:
+    return bool(offered if (held := ticket.get()) is None else held)
+
+
+def confirm(guess: bytes) -> None:
+    if held := ticket.get():
+        store_of(held.journal).confirmed.add(guess)
+
+
+def store_of(journal: str) -> Store:
+    return _stores.get(journal) or _stores.setdefault(journal, Store())
+
+
+def once(site: Any, inputs: Any, call: Callable[[], Any], size_of: Callable[[Any], int],
+         copied: Callable[[Any], Any] = lambda result: result) -> Any:
     """call(), unless an earlier run has its result. size_of(result) counts against the limit."""
     held = ticket.get()
-    store = _stores.setdefault(held.journal, Store()) if held else Store()
-    for source, run in [(store, held.run if held else ""), *((one, NEXT_RUN) for one in list(offered.values()))]:
-        for place in source.places.get(key_of(site, inputs), ()) if source.places else ():
-            is_here = isinstance(place.entry, Path) or place.worker is None or place.process == this_process()
-            if found := claim(place, run, inputs) if is_here else _upcalls.run_on_worker(place.worker, claim, place, run, inputs):
-                if source is store:
-                    return found[0]
-                return kept(held, store, site, inputs, found.pop, size_of)
-    return kept(held, store, site, inputs, call, size_of)
+    with holding(False):  # what the call submits or computes is its own
+        if held and (found := claimed(store_of(held.journal), held.run, site, inputs)):
+            return copied(found[0])
+        for source in list(offered.values()):
+            if found := claimed(source, NEXT_RUN, site, inputs):
+                call = found.pop
+                break
+        if not held:
+            return call()
+        if held.folder:
+            return kept_in_file(held, held.folder, site, inputs, call)
+        store = begin_call(held)
+        try:
+            result = call()
+            try:
+                if store.is_complete:
+                    store.add(Entry(site, inputs, copied(result), {held.run}), size_of(result), held)
+            except Exception:  # it has no size or no pickle, or the disk is full
+                store.give_up()
+            return result
+        finally:
+            with _lock:
+                store.running -= 1
 
 
-def kept(held: Ticket | None, store: Store, site: Any, inputs: Any, call: Callable[[], Any],
-         size_of: Callable[[Any], int]) -> Any:
-    if held is None:
-        return call()
-    if held.folder:
-        return kept_in_file(held, held.folder, site, inputs, call)
+def begin_call(held: Ticket) -> Store:
     with _lock:
+        store = store_of(held.journal)
         if held.run in store.stopped:
             raise RuntimeError("the computation has restarted without this task")
         store.running += 1
-        excess = sum(one.nbytes for one in list(_stores.values())) - held.limit
-        for oldest in list(_stores.values()) if excess > 0 else ():  # its client may have died
-            if excess > 0 and oldest.nbytes:
-                excess -= oldest.nbytes
-                oldest.give_up()
-    try:
-        result, nbytes = call(), 0
-        with contextlib.suppress(Exception):  # an object's `nbytes` may raise anything
-            nbytes = size_of(result) if store.is_complete else 0
-        with _lock:
-            if store.is_complete:
-                store.entries.append(Entry(site, inputs, result, {held.run}))
-                store.nbytes += nbytes
-        return result
-    finally:
-        with _lock:
-            store.running -= 1
+        if store.nbytes > held.limit and held.awaited <= store.confirmed:
+            store.give_up()
+        others = [one for one in list(_stores.values()) if one is not store and one.nbytes and not one.places]
+        if sum(one.nbytes for one in others) > held.limit:  # their clients may have died
+            others[0].give_up()
+        return store
+
+
+def claimed(source: Store, run: str, site: Any, inputs: Any) -> list[Any]:
+    for place in source.places.get(key_of(site, inputs), ()) if source.places else ():
+        is_here = place.worker is None or place.process == this_process()
+        if found := claim(place, run, inputs) if is_here else _upcalls.run_on_worker(place.worker, claim, place, run, inputs):
+            return found
+    return []
+
+
+def write(folder: Path, entry: Entry) -> int:
+    nbytes = (path := folder / os.urandom(8).hex()).write_bytes(_pickling.pickled(entry))
+    path.rename(path.with_suffix(".entry"))
+    return nbytes
 
 
 def claim(place: Place, run: str, inputs: Any) -> list[Any]:
     """A list of the result, which is empty if that is taken or belongs to other inputs."""
     if isinstance(place.entry, Path):
-        with contextlib.suppress(FileExistsError):
+        with contextlib.suppress(FileExistsError, FileNotFoundError):
             entry = _pickling.unpickled(place.entry.read_bytes())
             if entry.inputs == inputs:
                 place.entry.with_suffix(f".{run}").touch(exist_ok=False)
@@ -156,12 +203,11 @@ def kept_in_file(held: Ticket, folder: Path, site: Any, inputs: Any, call: Calla
         if (folder / held.run).exists():
             raise _pickling.unpickled((folder / held.run).read_bytes())
         sizes.seek(0)
-        has_room = sum(map(int, sizes)) <= held.limit
-        result, path = call(), folder / os.urandom(8).hex()
+        has_room = sum(map(int, sizes)) <= held.limit or held.awaited - store_of(held.journal).confirmed
+        result = call()
         if has_room:
             with contextlib.suppress(Exception):  # it has no pickle, or the disk is full
-                print(path.write_bytes(_pickling.pickled(Entry(site, inputs, result, set()))), file=sizes, flush=True)
-                path.rename(path.with_suffix(".entry"))
+                print(write(folder, Entry(site, inputs, result, set())), file=sizes, flush=True)
                 return result
         (folder / "incomplete").touch()
         return result
@@ -183,7 +229,7 @@ def listed(journal: str, stopped: list[str] | None, folder: Path | None = None) 
     """The results, and whether these are all. After a failure, `stopped` are the runs whose tasks must make no more calls.
     None: some calls have yet to finish."""
     with _lock:
-        store = _stores.setdefault(journal, Store())
+        store = store_of(journal)
         if stopped is not None:
             store.stopped.update(stopped)
             if store.running:
@@ -191,15 +237,16 @@ def listed(journal: str, stopped: list[str] | None, folder: Path | None = None) 
             for entry in store.entries:
                 entry.runs.clear()
         entries: list[tuple[int | Path, Entry]] = list(enumerate(store.entries))
-    entries += [(path, _pickling.unpickled(path.read_bytes())) for path in (folder.glob("*.entry") if folder else ())]
-    return ([(key_of(entry.site, entry.inputs), Place(journal, at, this_process())) for at, entry in entries],
+    folder = Path(store.overflow.name) if store.overflow else folder
+    files = ((path, _pickling.unpickled(path.read_bytes())) for path in (folder.glob("*.entry") if folder else ()))
+    return ([(key_of(one.site, one.inputs), Place(journal, at, this_process())) for at, one in itertools.chain(entries, files)],
             store.is_complete and not (folder and (folder / "incomplete").exists()))
 
 
 def learn(journals: list[str], places: dict[Key, list[Place]], is_offered: bool) -> None:
     """A scheduler may keep a task of a failed graph, with its ticket, for a new one. So earlier journals learn them, too."""
     for journal in journals:
-        _stores.setdefault(journal, Store()).places = places
+        store_of(journal).places = places
     if is_offered:
         offered[journals[0]] = _stores[journals[0]]
 

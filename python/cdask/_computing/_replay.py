@@ -45,7 +45,8 @@ class Misfit(TypeError):
 
 
 class Unprepared(BaseException):
-    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that."""
+    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. Its argument
+    is the scheduler for the first results."""
 
 
 class Probe(NamedTuple):
@@ -65,7 +66,8 @@ class Guess:
         self.token, self.warns, self.basis = os.urandom(8), warns, basis
         self.probe: Probe | None = None
         self.is_open = False  # `meta` leaves the types to the results, so a correction is no news to the user
-        self.look: Callable[[], None] | None = None  # computes the first results, as long as the guess is a weak one
+        self.look: Callable[[Any], None] | None = None  # computes the first results on a scheduler, as long as the guess is a weak one
+        self.has_open_index = False
         self.check: int | bytes = 0  # the id() of the Call that raises its Misfit, or that call as a plan has it
         self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
         self.correction: Any = None
@@ -109,6 +111,7 @@ class Running(threading.local):
     is_replaying = False
     computations = 0
     journal: Journal | None = None  # of that call
+    observers: dict[Any, Any] | None = None  # of its failed computation, by their Callback: a restart goes on telling them
 
 
 _running = Running()
@@ -156,6 +159,12 @@ def commits(thing: Any) -> bool:
     """Whether computing it commits a write."""
     handle = handle_of(thing)
     return type(handle) is Handle and _abi.dk_frame_has_effects(handle.frame)
+
+
+def types_of(thing: Any) -> Any:
+    """Of rows, or of the rows behind groups and windows."""
+    rows = state_of(thing).get("_rows", thing)
+    return rows._kinds() if hasattr(type(rows), "_kinds") else None
 
 
 def snapshot(thing: Any) -> Any:
@@ -285,7 +294,8 @@ class Recorder(NamedTuple):
 
     again: Callable[..., Any]  # makes the call again. A method is looked up by name, because its object's class may change
     has_outputs: bool = True  # False: its results are values
-    selects_by_type: bool = False  # then no partition may ever contradict the guess for a column that it drops
+    selects_by_type: bool = False  # its result depends on types in a way that no Misfit corrects, so weak guesses will not do
+    takes_part: bool = False  # of the partitions, so that a probe of all would cost too much
     prepare: Callable[[tuple, dict[str, Any]], tuple[tuple, dict[str, Any]]] | None = None  # of arguments, before the record
     futures_of: Callable[[Any], list[Any]] | None = None  # of its results, which need no record once these have finished
 
@@ -298,6 +308,7 @@ class Step:
         self.guesses: dict[tuple[Any, int], Guess] = {}
         self.names: list[Any] = []  # of the guesses and sites of this run
         self.sites: dict[tuple[Any, int], bytes] = {}
+        self.history: list[Any] = []  # what each of its runs has left for later ones
         self.watched: list[Callable[[], bool]] = []  # whether something that the expression has a copy of has changed
         self.journals: list[Journal] = []  # of its futures, or with results that wait for the next computation
         self.is_settled = False  # whether it is too late for a look at the guesses behind it
@@ -309,6 +320,7 @@ class Step:
         self.lock = threading.RLock()  # of replays
         self.version, self.checked, self.is_stale, self.is_repeatable = 0, Guess.corrections, False, True
         self.selects_by_type = recorder.selects_by_type or kwargs.get("numeric_only") is True
+        self.takes_part = recorder.takes_part or bool(args) and type(args[0]) in HOLDERS
         self.is_in_place = kwargs.get("inplace") is True
         # Tasks share a function's further arguments with the caller, and these may be large.
         copies = recorder.has_outputs and not any(callable(one) and not is_lazy(one) for one in (*args, *kwargs.values()))
@@ -358,6 +370,7 @@ class Step:
 
     def update(self) -> None:
         """Makes the call again, if its inputs or guesses have changed."""
+        before = [one.thing for one in self.inputs]
         if any([one.update() for one in self.inputs]):  # noqa: C419 - each is updated
             self.guesses, self.is_stale = {key: guess for key, guess in self.guesses.items() if guess.is_probed}, True
         self.is_stale |= not all(guess.is_used for guess in self.guesses.values())
@@ -367,6 +380,10 @@ class Step:
             return self.release()
         if self.futures and not journal().stop():
             advise(f"a partition of a persisted result has other types than expected. {REPEATS}")
+        if not journal().sites.isdisjoint(self.sites.values()) and any(
+                types_of(old) != types_of(new.thing) for old, new in zip(before, self.inputs, strict=True)):
+            advise("the input of a function has changed its type, so the function may now be called twice for some partitions: "
+                   "give the operation before it a meta= or an input type that holds all its results")
         cancel_unfinished(self.futures)
         things = {one: snapshot(one.thing) for one in self.inputs}
         args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)
@@ -477,6 +494,13 @@ def new_site(*called: Any) -> bytes | None:
     return step.sites.setdefault((name, step.names.count(name)), os.urandom(8))
 
 
+def history(item: Any) -> list[Any]:
+    """What the earlier runs of the running call have passed, followed by `item`."""
+    items: list[Any] = _running.call.history if is_recording() else []
+    items.append(item)
+    return list(items)
+
+
 def new_guess(name: Any, warns: bool, basis: Any = None) -> Guess | None:
     """The guess for a function `name` that the running call maps: in a replay, the one of its earlier run. `warns`: the user is
     told if it is wrong. `basis`: the types that a Probe of it depends on. None: no call is being recorded."""
@@ -504,6 +528,13 @@ def journal() -> Journal:
     return _running.journal
 
 
+def observers() -> dict[Any, Any] | None:
+    """None: the running call cannot restart."""
+    if is_recording() and _running.observers is None:
+        _running.observers = {}
+    return _running.observers
+
+
 def guess_of(misfit: Misfit) -> Guess | None:
     return _guesses.get(misfit.key[0])
 
@@ -511,13 +542,13 @@ def guess_of(misfit: Misfit) -> Guess | None:
 @contextlib.contextmanager
 def outside_calls() -> Iterator[None]:
     """For tasks that run in the caller's thread: their calls are not part of the one that computes."""
-    outer = _running.call, _running.journal
-    _running.call = _running.journal = None
+    outer = _running.call, _running.journal, _running.observers
+    _running.call = _running.journal = _running.observers = None
     _running.computations += 1
     try:
         yield
     finally:
-        _running.call, _running.journal = outer
+        _running.call, _running.journal, _running.observers = outer
 
 
 # ---- before a computation ----
@@ -536,25 +567,57 @@ def weak_guesses(last: Step) -> list[Guess]:
     return [guess for step in steps_up_to(last) if step is not last for guess in step.guesses.values() if guess.look]
 
 
-def prepare(settles: bool = False) -> None:
+def may_repeat_effects() -> bool:
+    """Whether a restart of the running call could, without kept results."""
+    return any(step.sites or any(has_effects(one.thing) for one in step.inputs) for step in steps_up_to(_running.call))
+
+
+def awaited_guesses() -> frozenset[bytes]:
+    """Of the running call. After a shuffle, their first result comes when all earlier calls have finished."""
+    return frozenset(guess.token for guess in weak_guesses(_running.call) if guess.has_open_index and not guess.correction)
+
+
+def probes_before_calls(last: Step) -> dict[Guess, Probe]:
+    """Those that need no user's function, and decide the input of one, which a restart would have to call again."""
+    steps, calling = list(steps_up_to(last)), set()
+    for step in steps:
+        if step.sites or any(one.origin and one.origin.step in calling for one in step.inputs):
+            calling.add(step)
+    feeding = set(steps_up_to(*(step for step in steps if step.sites))) - calling
+    return {} if any(step.takes_part for step in steps) else {
+        guess: guess.probe for step in feeding for guess in step.guesses.values() if guess.probe and not guess.correction}
+
+
+def prepare(settles: bool = False, scheduler: Any = None) -> None:
     """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
     first results have to confirm weak guesses."""
     step = _running.call
     if is_recording() and not _running.is_replaying and not step.is_settled:
+        if notice_changes(step):
+            raise Unprepared(scheduler)
+        if probes := probes_before_calls(step):
+            step.is_settled = True
+            decide(probes, {"scheduler": scheduler})
+            step.is_settled = False
+            for guess in probes:
+                guess.probe = None
+            raise Unprepared(scheduler)
         step.is_settled = any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step)
-        if notice_changes(step) or step.is_settled:
-            raise Unprepared
+        if step.is_settled:
+            raise Unprepared(scheduler)
 
 
-def settle(last: Step) -> None:
+def settle(last: Step, scheduler: Any) -> None:
     """Looks at the first results of the weak guesses before a step. The next computation gets these results."""
     own = journal()
     own.reuses = True
     for step in list(steps_up_to(last))[:-1]:
+        earlier, step.history = step.history, [] if step.selects_by_type else step.history  # the first real types count
         refresh(step)
+        step.history = step.history or earlier
         for guess in step.guesses.values():
             if guess.look:
-                guess.look()
+                guess.look(scheduler)
                 guess.look = None
     if own.runs:
         if not own.stop():
@@ -604,8 +667,11 @@ def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
     restarts it, a guess is probed once, and it is replaced only after a guess before it has changed."""
     probes = {guess: guess.probe for step in steps_up_to(last) for guess in step.guesses.values()
               if guess.probe and not guess.is_probed}
-    if all(guess.correction for guess in probes):
-        return
+    if not all(guess.correction for guess in probes):
+        decide(probes, kwargs)
+
+
+def decide(probes: dict[Guess, Probe], kwargs: dict[str, Any]) -> None:
     counts = next(iter(probes.values())).counts([probe.mask for probe in probes.values()], kwargs)
     for (guess, probe), count in zip(probes.items(), counts, strict=True):
         if count is not None:
@@ -628,13 +694,13 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
     """Makes a call until no guess is wrong. `step` is that of an attempt that has failed."""
     for one in list(_unfinished) if _unfinished else ():
         one.release_if_finished()
-    settles = has_settled = False
+    settles, has_settled, scheduler = False, False, None
     while True:
         earlier, call, is_built, computations = step, function, False, _running.computations
         try:
             if settles and step:
                 _running.call, step.is_settled = step, True
-                settle(step)
+                settle(step, scheduler)
                 settles, has_settled = False, True
             if Guess.corrections:
                 receiver = args[0] if args else None
@@ -648,8 +714,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 prepare(settles=True)
             is_built = True
             return step.finish(call(*args, **kwargs))
-        except Unprepared:
-            settles = bool(step and step.is_settled)
+        except Unprepared as need:
+            settles, scheduler = bool(step and step.is_settled), need.args[0]
         except Exception as problem:
             step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem)
             if misfit:
@@ -706,6 +772,10 @@ def recorded(function: Callable, again: Callable | None = None, **options: Any) 
             return attempted(function, recorder, args, kwargs, _running.call, seen)
         finally:
             _running.call = _running.journal = None
+            if (left := _running.observers) is not None:
+                _running.observers = None
+                for one in left.values():
+                    one.fail()
     return public_call
 
 

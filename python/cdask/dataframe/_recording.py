@@ -52,7 +52,9 @@ def record_calls(module: dict[str, Any]) -> None:
                 setattr(owner, name, recorded_property(name, member))
     module["DataFrame"].__getattr__ = with_real_columns(module["DataFrame"].__getattr__)
     for name in ("dtype", "name"):
-        setattr(module["Index"], name, of_real_index(getattr(module["Index"], name)))
+        setattr(module["Index"], name, of_results(getattr(module["Index"], name), lambda steps: True))
+    module["DataFrame"].columns = of_results(module["DataFrame"].columns, has_index_as_column)
+    module["DataFrame"].dtypes = of_results(module["DataFrame"].dtypes, has_open_column)
     for name in module["__all__"]:
         function = module[name]
         if inspect.isfunction(function) and function.__module__.startswith(__package__) and not name.startswith(
@@ -61,10 +63,22 @@ def record_calls(module: dict[str, Any]) -> None:
             module[name].__module__ = module["__name__"]  # where pickle finds it
 
 
-def of_real_index(member: Any) -> property:
-    """A property of an Index, about which `meta` may say nothing."""
+def has_index_as_column(steps: list[_replay.Step]) -> bool:
+    return any(guess.has_open_index for step in steps if step.recorder and step.recorder.again.__name__ == "reset_index"
+               for guess in _replay.weak_guesses(step))
+
+
+def has_open_column(steps: list[_replay.Step]) -> bool:
+    """A function's own result shows its `meta`."""
+    return has_index_as_column(steps) or any(not guess.has_open_index for guess in _replay.weak_guesses(steps[-1]))
+
+
+def of_results(member: Any, is_open: Callable[[list[_replay.Step]], bool]) -> property:
+    """A property that the first results decide, if is_open() of the steps that have built its object."""
     def getter(self: Any) -> Any:
-        return member.fget(_replay.settled(self) if _replay.needs_record([self]) else self)
+        if _replay.needs_record([self]) and (origin := _replay.origin_of(self)) and is_open([*_replay.steps_up_to(origin.step)]):
+            self = _replay.settled(self)
+        return member.fget(self)
     return property(getter, member.fset, member.fdel, member.__doc__)
 
 
@@ -168,7 +182,9 @@ def recorded_method(name: str, method: Callable) -> Callable:
     def again(self: Any, /, *args: Any, **kwargs: Any) -> Any:
         return getattr(self, name)(*args, **kwargs)
 
-    made = _replay.recorded(method, again, selects_by_type=name in ("describe", "select_dtypes"), prepare=PREPARATIONS.get(name))
+    again.__name__ = name
+    made = _replay.recorded(method, again, selects_by_type=name in ("describe", "select_dtypes", "to_delayed"),
+                            takes_part=name in ("get_partition", "head", "tail"), prepare=PREPARATIONS.get(name))
     return with_variables(made) if name in ("eval", "query") else made
 
 

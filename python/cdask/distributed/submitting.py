@@ -292,7 +292,7 @@ class Submitting:
 
     @functools.partial(_replay.recorded, has_outputs=False)
     def _compute(self, lazies, options):
-        _replay.prepare(settles=True)
+        _replay.prepare(True, self)
         graph, ids, chosen = _abi.graph_p(), (_abi.dk_task_id * len(lazies))(), Options(self, **options.wished)
         try:
             run_on(_abi.dk_frame_graph_with, lazies, chosen, ctypes.byref(graph), ids)

@@ -64,8 +64,11 @@ class TableWriter:
 
     # ---- the first task ----
 
-    def prepare(self) -> Progress:
-        """The route is chosen once: by the second run the table exists, and may have partitions."""
+    def prepare(self, *earlier: TableWriter) -> Progress:
+        """The route is chosen once: by the second run the table exists, and may have partitions. The `earlier` writers
+        of these rows had types that turned out wrong."""
+        for writer in earlier:
+            writer.undo()
         outside, target = outside_receipts(self.id), self.target
         if outside.get(None, FINISHED) is not None:
             return Progress(Route.TARGET, False)
@@ -145,8 +148,8 @@ class TableWriter:
         elif made.route is Route.STAGING:
             with self.database.transaction() as connection:
                 target.stage(connection, self.staging, rows, number, made.attempt)
-        elif self.change_once(made, str(number), str(made.digest),
-                              lambda connection: target.insert(connection, target.name, rows)) != str(made.digest):
+        elif self.change_once(made, str(number), outcome := f"{made.nrows} {made.digest}",
+                              lambda connection: target.insert(connection, target.name, rows)) != outcome:
             raise RuntimeError(f"to_sql: partition {number} was computed again and has other rows than those that "
                                f"{target.name!r} got, so the table is incomplete: write the dataframe to files first")
         return made
@@ -196,6 +199,24 @@ class TableWriter:
             for name in (self.id, self.staging, self.successor, self.retired):
                 if self.target.exists(connection, name):
                     self.target.table(name).drop(connection)
+
+    def undo(self) -> None:
+        """For a restart of a writer that `must_wait`, and so has inserted only into a table that it created. That is dropped
+        unless it has rows of others.   Errors: TypeError."""
+        target, receipts = self.target, {}
+        with self.database.transaction() as connection:
+            if target.exists(connection, self.id):
+                receipts = dict(connection.execute(self.receipts.table().select()).all())
+            route = receipts.get(ROUTE) or outside_receipts(self.id).get(None, ROUTE)
+            if route == Route.TARGET.name and target.exists(connection, target.name):
+                own = sum(int(outcome.split()[0]) for step, outcome in receipts.items() if step.endswith("-done"))
+                if not receipts or target.count(connection, target.name) != own:
+                    raise TypeError(f"to_sql: a function's results changed their type after {target.name!r} was created, and "
+                                    "the table cannot be safely dropped: pass meta= with a type that holds all results")
+                target.table(target.name).drop(connection)
+            if receipts:  # in the same transaction, or a second run would drop the next writer's table
+                self.receipts.table().drop(connection)
+        self.clean_up()
 
     def clean_up(self) -> None:
         """After a computation that failed, and will not be repeated."""

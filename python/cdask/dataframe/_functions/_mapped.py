@@ -23,6 +23,7 @@ from .._expression._collections import Collection
 from .._support._typed import Typed
 from .._types._carried_labels import plain_labels
 from .._types._nullable import as_for_user
+from ._fitting import fitted
 from ._from_calls import from_delayed_calls
 from ._from_futures import are_on_cluster, from_futures, versions_behind
 from ._guesses import corrected
@@ -166,6 +167,26 @@ def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: An
     return made if divisions is None or None in divisions else divided(made, divisions)
 
 
+def narrowed(part: Any, dtypes: list[Any]) -> Any:
+    """A partition with the `dtypes` before a widening, where they hold its values. Some delayed calls have already got these."""
+    def as_before(column: Any, dtype: Any) -> Any:
+        if column.dtype == object and (inferred := column.infer_objects()).dtype == dtype:
+            return inferred
+        is_widened = isinstance(column.dtype, np.dtype) and column.dtype.kind in "if" and dtype.kind in "iuf"
+        return fitted(column, dtype) if is_widened and not column.hasnans else column
+
+    if isinstance(part, pd.Series):
+        return as_before(part, dtypes[0])
+    if isinstance(part, pd.DataFrame) and len(dtypes) == len(part.columns):
+        part = part.copy(deep=False)
+        for i, dtype in enumerate(dtypes):
+            part.isetitem(i, as_before(part.iloc[:, i], dtype))
+    return part
+
+
+vars(narrowed)["is_identity"] = True
+
+
 class Overlapping(Collection):
     """The methods of DataFrame and Series that hand partitions on."""
 
@@ -186,7 +207,8 @@ class Overlapping(Collection):
         list of Delayed
         """
         rows: Any = self
-        return [delayed(part) for part in rows.partitions]
+        first, *later = _replay.history(rows._types())
+        return [delayed(narrowed)(part, first) if later else delayed(part) for part in rows.partitions]
 
     def map_overlap(self, func: Callable, before: Any, after: Any, *args: Any, meta: Any = None, enforce_metadata: bool = True,
                     transform_divisions: bool = DEFAULT_TRUE, align_dataframes: bool = True, **kwargs: Any) -> Any:

@@ -14,6 +14,7 @@ from ..._support._pandas_versions import STR
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
+from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
 from .._translation._translate import Translation
 from .._translation._values import Untranslatable, as_untranslatable, kind_of
@@ -114,7 +115,7 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
     basis = rows._kinds(), {kind_of(case.thing) for case in translation.value}
     guess, index = _replay.new_guess(name, warns=True, basis=basis), example_index(rows._frame)
     if (meta := corrected(guess)) is None:
-        dtype = declared.dtype if is_declared else None if rows._received else translation.plain_type
+        dtype = declared.dtype if is_declared else None if has_restored_types(rows) else translation.plain_type
         meta = made_of_examples(call, rows._example(), [rows]) if dtype is None else example(
             pd.api.types.pandas_dtype(STR if dtype == "str" else dtype), index)
         named = rows if declared is None else declared

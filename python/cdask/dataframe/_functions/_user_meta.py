@@ -16,7 +16,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _tasks
-from ..._computing import _replay
+from ..._computing import _kept_results, _replay
 from ..._conversion import _arrow, _labels, _logical
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._support._typed import nullable
@@ -110,9 +110,9 @@ class Completing:
         made, meta = self.call.run(list(parts)), self.meta
         if made is None and meta.ndim == 2 or not len(made := as_rows(made)) or self.key is None:
             return made
-        if schema_of(made, self.has_own_index) == self.schema:
-            return made
-        if schema_of(example := self.complete(sample_of(made)), self.has_own_index) == self.schema:
+        if schema_of(made, self.has_own_index) == self.schema or schema_of(
+                example := self.complete(sample_of(made)), self.has_own_index) == self.schema:
+            _kept_results.confirm(self.key[0])
             return made
         has_shape = example.ndim == meta.ndim and set(labels_of(example)) == set(labels_of(meta))
         is_news = self.enforces_meta and not has_shape and example.ndim == meta.ndim
@@ -135,11 +135,11 @@ def mark_as_weak(guess: _replay.Guess | None, rows: Any) -> None:
         guess.look = functools.partial(look_at, rows.partitions[:LOOKED_AT_MAX])
 
 
-def look_at(rows: Any) -> None:
+def look_at(rows: Any, scheduler: Any) -> None:
     """Computes partitions until each column has had a value."""
     is_seen: Any = False
     for part in rows.partitions:
-        found = part.compute()
+        found = part.compute(scheduler=scheduler)
         is_seen |= np.array([one.dtype.kind != "O" or one.notna().any() for one in columns_of(found)], bool)
         if len(found) and is_seen.all():
             return
@@ -192,7 +192,7 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, complete: Callabl
     example = meta if corrected(guess) is None else expected_by(mapping.call.function, corrected(guess))
     made = own.typed(example, functools.partial(complete or completed, meta) if is_open else None, undeclared)
     if guess and is_open:
-        guess.is_open = complete is not with_index_of
+        guess.is_open, guess.has_open_index = complete is not with_index_of, mapping.build is not _abi.dk_map_rows
         mark_as_weak(guess, made)
         if not guess.correction and meta.ndim == 1 and is_unknown(meta):  # for operations that refuse strings
             guess.fallback = Correction(meta.iloc[:0].astype("int64"))

@@ -13,6 +13,7 @@ from typing import Any, Protocol
 import numpy as np
 import pandas as pd
 
+from .._types._nullable import restoring
 from ._bytecode import dict_of, dict_with_keys
 from ._conditions import native
 from ._numbers import ARITHMETIC, BITWISE, COMPARISONS, NAN, OF_C
@@ -76,11 +77,17 @@ class Record(Symbol):
 LAZY = (GroupColumn, Aggregate)
 
 
+def has_restored_types(rows: Any) -> bool:
+    """Whether a column or index level is nullable, carried or Arrow-backed."""
+    restore = restoring(rows._frame, for_user=True)
+    return bool(restore and (restore.columns or restore.levels))
+
+
 def checked(column: Any) -> Any:
     """Other types have other aggregates in pandas' Series than in its groups."""
     dtype = column.dtype
     is_known = dtype in (np.int64, np.float64, bool) or dtype.kind in "mM" or pd.api.types.is_string_dtype(dtype)
-    if column._received or not is_known:
+    if has_restored_types(column) or not is_known:
         raise Untranslatable(f"a column of the type {dtype}")
     return column
 
