@@ -1,7 +1,9 @@
 """After a late change of type, every way of computing gives Dask's values, and a function with effects has had each row once."""
 import contextlib
 import datetime
+import decimal
 import functools
+import gc
 import os
 import sqlite3
 import threading
@@ -182,13 +184,23 @@ def test_an_early_result_is_not_that_of_an_unrelated_computation():
     assert len(loaded.compute()) == 1
 
 
-def test_an_open_index_after_a_large_shuffle_repeats_no_call(tmp_path):
+@pytest.mark.parametrize("use", [lambda rows: rows.compute().tolist(), list], ids=["compute", "stream"])
+def test_an_open_index_after_a_large_shuffle_repeats_no_call(use, tmp_path):
     seen, rows = [], pd.DataFrame({"k": [0, 1] * 100_000, "n": 1})
     df = dd.from_pandas(rows, 8).map_partitions(lambda part: seen.append(len(part)) or part, meta=rows[:0])
     made = df.groupby("k").n.apply(lambda n: pd.Series({"all": n.sum()}), meta=("n", int))
     with cdask.config.set(memory_budget="16MB", temporary_directory=str(tmp_path)):
-        assert made.compute().tolist() == [100_000] * 2
-    assert sum(seen) == len(rows) and not list(tmp_path.glob("cdask-results-*"))
+        assert use(made) == [100_000] * 2
+    assert sum(seen) == len(rows)
+    del df, made
+    gc.collect()
+    assert not list(tmp_path.glob("cdask-results-*"))
+
+
+def test_inputs_of_encoded_types_are_recognized(tmp_path):
+    rows = dd.from_pandas(DATA.assign(price=decimal.Decimal("1.5"), tags=[{"a": {1}}] * len(DATA)), 3)
+    assert CHANGES["meta"](rows.map_partitions(noting(tmp_path / "calls"))[["id", "n"]], abs).n.sum().compute() == 318.5
+    assert noted(tmp_path / "calls") == IDS
 
 
 def test_columns_and_types_that_meta_leaves_open(tmp_path):

@@ -56,7 +56,8 @@ class Inputs:
 
     def __hash__(self) -> int:
         """The same in every process."""
-        first = [value for column in columns_in(self.parts[0].iloc[:1]) for value in column if type(value) in (str, int, float)]
+        [row] = Inputs([self.parts[0].iloc[:1]], self.received).restored()
+        first = [value for column in columns_in(row) for value in column if type(value) in (str, int, float)]
         return zlib.crc32(ascii((len(self.parts[0]), first)).encode())
 
     def __eq__(self, other: Any) -> bool:

@@ -58,6 +58,7 @@ class Journal:
         self.earlier: set[Journal] = set()  # of the failed work on a cluster that this computation takes over
         self.expressions: list[Any] = []  # the id() of a delayed call is its site, and must stay taken
         self.sites: set[Any] = set()  # that had results when it was stopped
+        self.keeps_all = False  # for the next computation, beyond the limit in files
         self.reuses, self.is_reachable = False, True
 
     def at_end(self, function: Callable, *args: Any) -> weakref.finalize:
@@ -75,6 +76,7 @@ class Journal:
             self.publish()
         self.runs[run := os.urandom(8).hex()] = has_futures
         limit = limit_within(_abi.dk_context_memory(_context.current()).budget)
+        awaited = frozenset([b"never confirmed"]) if self.keeps_all else awaited
         return _kept_results.Ticket(self.name, run, limit, self.folder if forks else None, awaited)
 
     def listings(self, stops: bool) -> list[tuple[str | None, Any]]:

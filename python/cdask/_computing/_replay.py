@@ -610,7 +610,7 @@ def prepare(settles: bool = False, scheduler: Any = None) -> None:
 def settle(last: Step, scheduler: Any) -> None:
     """Looks at the first results of the weak guesses before a step. The next computation gets these results."""
     own = journal()
-    own.reuses = True
+    own.reuses = own.keeps_all = True
     for step in list(steps_up_to(last))[:-1]:
         earlier, step.history = step.history, [] if step.selects_by_type else step.history  # the first real types count
         refresh(step)
