@@ -16,8 +16,8 @@ from collections.abc import Callable, Iterable
 from typing import Any, NamedTuple
 
 from . import _abi
-from ._computing._watching import Watcher
 from ._computing import _replay
+from ._computing._watching import Watcher
 from ._conversion import _values
 
 __all__ = ["Callback", "add_callbacks"]

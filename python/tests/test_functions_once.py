@@ -184,7 +184,8 @@ def test_an_early_result_is_not_that_of_an_unrelated_computation():
     assert len(loaded.compute()) == 1
 
 
-@pytest.mark.parametrize("use", [lambda rows: rows.compute().tolist(), list], ids=["compute", "stream"])
+@pytest.mark.parametrize("use", [lambda rows: rows.compute().tolist(), lambda rows: list(iter(rows))],
+                         ids=["compute", "stream"])
 def test_an_open_index_after_a_large_shuffle_repeats_no_call(use, tmp_path):
     seen, rows = [], pd.DataFrame({"k": [0, 1] * 100_000, "n": 1})
     df = dd.from_pandas(rows, 8).map_partitions(lambda part: seen.append(len(part)) or part, meta=rows[:0])

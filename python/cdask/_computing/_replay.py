@@ -66,7 +66,7 @@ class Guess:
         self.token, self.warns, self.basis = os.urandom(8), warns, basis
         self.probe: Probe | None = None
         self.is_open = False  # `meta` leaves the types to the results, so a correction is no news to the user
-        self.look: Callable[[Any], None] | None = None  # computes the first results on a scheduler, as long as the guess is a weak one
+        self.look: Callable[[Any], None] | None = None  # computes the first results on a scheduler, while the guess is weak
         self.has_open_index = False
         self.check: int | bytes = 0  # the id() of the Call that raises its Misfit, or that call as a plan has it
         self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
