@@ -301,3 +301,18 @@ def test_the_first_result_converts_no_other_objects(value):
     for results in ([3, value], [value, 3]):
         made = dd.from_pandas(pd.Series([0, 1]), 2).apply(results.__getitem__, meta=object)
         pd.testing.assert_series_equal(made.compute(scheduler="sync"), pd.Series(results))
+
+
+def test_to_sql_streams_and_drops_no_rows_of_others(tmp_path):
+    pytest.importorskip("sqlalchemy")
+    inserted = threading.Event()
+
+    def insert_one_more(table, connection, keys, rows):
+        connection.execute(table.table.insert(), [dict(zip(keys, row, strict=True)) for row in [*rows, [-1]]])
+        inserted.set()
+
+    rows = dd.from_pandas(DATA, 2).n.map_partitions(lambda n: halved(n) if n.max() < 5 or inserted.wait() else n, meta=DATA.n)
+    with pytest.raises(TypeError, match="safely dropped"), cdask.config.set(num_workers=2):
+        rows.to_sql("t", f"sqlite:///{tmp_path / 'db'}", index=False, method=insert_one_more)
+    with contextlib.closing(sqlite3.connect(tmp_path / "db")) as connection:
+        assert connection.execute("select min(n) from t").fetchone() == (-1,)

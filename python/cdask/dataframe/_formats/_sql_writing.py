@@ -79,10 +79,6 @@ def may_read_database(rows: Any) -> bool:
     return not all(function.startswith(b"frame.") for function, _, _ in steps_of(rows))
 
 
-def prepared(writer: TableWriter, *_: Any) -> Any:
-    return writer.prepare()
-
-
 class SqlWriting(Collection):
     """The method of DataFrame and Series that writes a table of a database."""
 
@@ -137,20 +133,23 @@ class SqlWriting(Collection):
         given = given_types(example, dtype)
         options = {"index": index, "index_label": index_label, "dtype": sql_types(example, types_with_labels(rows)) | given}
         target = Target(name, schema, example.iloc[:0], options, chunksize, method, set(given))
-        writer = TableWriter(Database("to_sql", uri, engine_kwargs), target, if_exists,
-                             must_wait=if_exists != "append" or may_read_database(rows), is_lazy=not compute)
-        parts = list(rows.partitions)
-        # The table is created with the types that the last partition may still correct.
-        steps = [delayed(prepared, name="prepare")(writer, *(map(delayed(len), parts) if _replay.is_recording() else ()))]
-        for number, part in enumerate(parts):
+        must_wait = if_exists != "append" or _replay.is_recording() or may_read_database(rows)
+        writer = TableWriter(Database("to_sql", uri, engine_kwargs), target, if_exists, must_wait, is_lazy=not compute)
+        steps = [delayed(writer.prepare)(*_replay.history(writer)[:-1])]
+        for number, part in enumerate(rows.partitions):
             steps.append(delayed(writer.write_partition)(part, number, steps[0 if parallel else -1]))
         written = delayed(writer.finish, name="cdask.commit-sql")(*steps[1:])
         if not compute:
             return written
         try:
             compute_all(written)
-        except BaseException:
-            writer.clean_up()
+        except BaseException as problem:
+            try:
+                if isinstance(problem, _replay.Misfit) and _replay.is_recording():
+                    _replay.journal().stop()
+                    writer.undo()
+            finally:
+                writer.clean_up()
             raise
         return None
 
