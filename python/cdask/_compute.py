@@ -367,7 +367,7 @@ class _LibraryCall:
 
     def __init__(self, function, arguments):
         self.function, self.arguments, self.statuses = function, arguments, []
-        self.frames = [NativeValue(_abi.dk_lazy(one)) for one in arguments if type(one) is _abi.dk_frame]
+        self.frames = [NativeValue(_abi.dk_lazy(one)) for one in arguments if isinstance(one, _abi.dk_frame)]
 
     def run(self):
         # A signal's handler would run between a plain call and the assignment of its status.
@@ -400,7 +400,7 @@ def perform(options, function, *arguments, discard=None):
             _perform(options, call)
     except BaseException as problem:
         if isinstance(problem, _replay.Misfit):
-            problem.is_final |= any(type(one) is _abi.dk_frame and _abi.dk_frame_has_effects(one) for one in arguments)
+            problem.is_final |= any(isinstance(one, _abi.dk_frame) and _abi.dk_frame_has_effects(one) for one in arguments)
         options.caller.failures.close()
         if discard:
             call.abandon(discard)

@@ -99,7 +99,9 @@ dk_status dk_type_categories(dk_context *dk, dk_type type, dk_table **out, dk_er
 {
     struct column *categories = type_lookup(dk, type).categories, *column = NULL;
     const char *name = NULL;
-    if (!categories || !out)
+    if (!dk || !out)
+        return error_set(err, DK_EINVAL, "dk_type_categories: the context or `out` is NULL");
+    if (!categories)
         return error_set(err, DK_ETYPE, "this %s has no known categories", dk_type_name(type));
     const struct view nothing = {.type = DK_CATEGORY, .dictionary = categories};
     dk_status status = recoded_column(categories, &nothing, &column);
