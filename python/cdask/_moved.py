@@ -13,7 +13,7 @@ FROM_THE_TOP = {
     "_binding": "_annotations _dashboard _errors _exceptions _ignored _kept_futures _lifetime _logged _signals "
         "_storage_driver _storage_process _table_versions _waiting _warnings",
     "_serializing": "_fixed_functions _pickled_exceptions _pickling _stateless _task_state",
-    "_conversion": "_arrow _batches _carried _date32 _labels _logical _native_value _nested _objects _schema _uuids _values "
+    "_conversion": "_arrow _batches _carried _labels _logical _native_value _nested _objects _schema _uuids _values "
         "_words _zones",
     "_computing": "_collections _endings _known_call _portable _replay _traversal _watching",
     "_on_dask": "_dask_bundle _dask_fusion _dask_joint_plan _dask_memory _dask_protocol _dask_recovery _dask_spill "

@@ -10,7 +10,7 @@ from typing import Any
 import pandas as pd
 
 from .. import _abi
-from .._binding._lifetime import Handle
+from .._binding._lifetime import Handle, Lazy
 from .._serializing import _pickling
 from . import _labels
 
@@ -91,12 +91,18 @@ def with_frequency(thing: Any, frame: Any) -> Any:
     return thing
 
 
+def index_levels(frame: Any) -> list[Lazy]:
+    return [Lazy(_abi.dk_index_level(frame, i)) for i in range(_abi.dk_frame_index_nlevels(frame))]
+
+
+def kinds_of_levels(frame: Any) -> list[int]:
+    if _abi.dk_frame_index_nlevels(frame) == 1:
+        return [_abi.dk_frame_index_dtype(frame)]
+    return [level._kinds()[0] for level in index_levels(frame)]
+
+
 def level_strings(frame: Any) -> list[bytes | None]:
-    count = _abi.dk_frame_index_nlevels(frame)
-    if count == 1:
-        return [_abi.dk_frame_index_name(frame)]
-    levels = [Handle(_abi.dk_index_level(frame, i)) for i in range(count)]
-    return [_abi.dk_frame_column_name(level.frame, 0) for level in levels]
+    return [_abi.dk_frame_column_name(level._frame, 0) for level in index_levels(frame)]
 
 
 def column_strings(frame: Any) -> list[bytes | None]:

@@ -75,32 +75,6 @@ def plain_dtype(dtype: Any) -> Any:
     return np.dtype(object) if isinstance(dtype, np.dtype) and dtype.kind == "O" else _logical.as_in_pandas(dtype)
 
 
-def type_of(column: pd.Series) -> Any:
-    """The type of a column that the library has to carry; None: it has that type. Without values nobody can tell."""
-    if (backed := _logical.backed(column.dtype)) is not None and not _logical.is_wide(backed):
-        return backed
-    if is_extension(column.dtype):
-        return Extension.of_array(column.array)
-    if column.dtype != object:
-        if isinstance(column.dtype, pd.IntervalDtype):
-            return OBJECTS
-        return column.dtype if is_carried(column.dtype) else _logical.wide_type_of(column)
-    if is_any(column.dtype):  # an example that was made with the dtype of a lazy column
-        return OBJECTS
-    inferred = pd.api.types.infer_dtype(column, skipna=True)
-    if inferred == "decimal":
-        try:
-            found = pa.array(column, from_pandas=True).type
-        except (pa.ArrowInvalid, TypeError):  # more digits than there is room for, or an infinity
-            return OBJECTS
-        return _logical.decimals(_logical.MOST_DIGITS, found.scale) if _logical.is_arrow_decimal(found) else OBJECTS
-    if inferred == "bytes":
-        return _logical.BINARY
-    if inferred == "time" and all(map(is_time, column.dropna())):
-        return TIMES
-    return OBJECTS if inferred in ("mixed", "mixed-integer", "time", "complex", "interval", "period") else None
-
-
 # ---- values ----
 
 

@@ -16,7 +16,7 @@ from .._support._pandas_versions import STR
 from . import _carried, _logical, _nested, _words, _zones
 from ._batches import taken_batch
 from ._extensions import Extension
-from ._type_info import current_info, info, is_masked, parameters_of, unmarked
+from ._type_info import current_info, has_arrow_mark, info, is_masked, parameters_of, unmarked
 
 DATE = _logical.kind_named("date")
 DATES = np.dtype(object, metadata={"cdask": "date"})  # columns of datetime.date, which to pandas are objects
@@ -139,3 +139,53 @@ def kind_of(dtype: Any) -> int:
         raise TypeError(f"the type {dtype} is not supported: use {INSTEAD[str(dtype)]}, which holds all its values")
     raise TypeError(f"the type {dtype} is not supported: expected one of "
                     + ", ".join(_abi.dk_type_name(kind).decode() for kind in range(_abi.DK_TYPE_COUNT)))
+
+
+def is_nullable(dtype: Any) -> bool:
+    return isinstance(dtype, pd.api.extensions.ExtensionDtype) and is_masked(kind_of(dtype))
+
+
+def is_arrow_date(dtype: Any) -> bool:
+    """Whether these are days as Arrow has them, which are dates here; `dtype` may be a name."""
+    return str(dtype).startswith(("date32[", "date64["))
+
+
+def is_logical(kind: int) -> bool:
+    """Whether it is a logical type that can have the mark. That of decimals and nested values shows in their dtype."""
+    return info(kind).id in (_abi.DK_ID_TIME_OF_DAY, _abi.DK_ID_WIDE_TIME, _abi.DK_ID_BYTES)
+
+
+def has_backed_form(kind: int) -> bool:
+    return info(kind).id in (_abi.DK_ID_TIMESTAMP, _abi.DK_ID_DURATION, _abi.DK_ID_DATE) or is_logical(kind)
+
+
+def is_arrow_time(dtype: Any) -> bool:
+    """Of those that are not wide."""
+    return isinstance(dtype, pd.ArrowDtype) and not isinstance(dtype, _logical.Backed) and any(
+        is_one(dtype.pyarrow_dtype) for is_one in (pa.types.is_timestamp, pa.types.is_duration, pa.types.is_date))
+
+
+def has_mark(dtype: Any) -> bool:
+    """Whether columns of this dtype of pandas get a mark."""
+    if isinstance(dtype, pd.CategoricalDtype):
+        values = getattr(dtype.categories, "dtype", None)
+        return getattr(values, "na_value", None) is pd.NA and pd.api.types.is_string_dtype(values)
+    return is_arrow_time(dtype) or isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in NULLABLE_OF_ARROW
+
+
+def backed_dtype(kind: int) -> pd.ArrowDtype | None:
+    """The dtype in which users get a marked column, unless that is a nullable one. None: it is another type."""
+    if not has_arrow_mark(kind) or not has_backed_form(kind):
+        return None
+    plain = dtype(kind)
+    if is_logical(kind):
+        of = pa.time64("us") if _carried.is_times(plain) else _logical.arrow_type(plain)
+        return _logical.Backed(pa.binary() if of == pa.large_binary() else of)
+    return pd.ArrowDtype(pa.date32() if is_dates(plain) else pa.array(pd.Series(dtype=plain)).type)
+
+
+def is_date_type(dtype: Any) -> bool:
+    """Of any kind of dates: objects or Arrow-backed, wide or not."""
+    if isinstance(dtype, pd.ArrowDtype):
+        return bool(pa.types.is_date(dtype.pyarrow_dtype))
+    return is_dates(dtype) or _logical.name_of(dtype) == "date[wide]"

@@ -11,6 +11,7 @@ from .. import _abi, _compute
 from .._computing import _replay
 from .._conversion import _arrow, _axes, _carried, _labels, _logical, _words
 from .._conversion._extensions import is_extension
+from .._conversion._pandas_schema import arrow_of, restoring
 from .._support import _absent, _shown
 from .._binding._ignored import warn_of_unused
 from .._support._pandas_versions import IS_PANDAS_2, is_str
@@ -71,7 +72,6 @@ from ._operations._transformed import Transformed
 from ._scalars import Scalar
 from ._statistics import FrameStatistics, SeriesStatistics
 from ._types._arrow_backed import with_marks_of
-from ._types._nullable import arrow_of, restoring
 from ._windows._time_series import TimeSeries
 
 # The attributes that users have set, by the id() of the dataframe, with a weak reference to it. Pickles and copies leave them out.

@@ -11,6 +11,7 @@ import pandas as pd
 from .. import _abi
 from .._binding._ignored import warn_of_unused
 from .._conversion import _axes, _carried, _labels
+from .._conversion._pandas_schema import restoring
 from .._support import _absent
 from ._expression._collections import Collection
 from ._expression._index_levels import level_called, levels_of
@@ -21,7 +22,6 @@ from ._operations._foreign import Foreign
 from ._operations._lists import Accessor
 from ._operations._operators import Operators
 from ._operations._places import by_place
-from ._types._nullable import restoring
 
 TIMES = {"M": [pd.DatetimeIndex], "m": [pd.TimedeltaIndex]}  # pandas' classes by the kind of their types
 

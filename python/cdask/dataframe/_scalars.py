@@ -8,6 +8,7 @@ import pandas as pd
 
 from .. import _abi
 from .._conversion import _arrow, _axes, _carried, _labels, _logical
+from .._conversion._pandas_schema import decoded, restoring
 from .._support._absent import missing
 from .._support._pandas_versions import is_str
 from ..delayed import delayed
@@ -23,7 +24,6 @@ from ._operations._concat import concat
 from ._operations._foreign import Foreign
 from ._operations._operators import Operators
 from ._operations._reduced import rows_of
-from ._types._nullable import restoring, typed
 
 
 def rounded(value, decimals):
@@ -44,7 +44,7 @@ def first_row(table):
 def carried_value(dtype, column):
     """A value that the library has only carried."""
     column = pd.Series(column, dtype="datetime64[ns]" if _arrow.is_dates(dtype) else None)
-    return typed(column, dtype).iloc[0]
+    return decoded(column, dtype).iloc[0]
 
 
 def is_marked(dtype):

@@ -5,15 +5,13 @@ import pyarrow as pa
 
 from ... import _abi, _context
 from ..._conversion import _arrow, _axes, _carried, _logical, _nested
-from ..._conversion._date32 import with_day_counts
 from ..._binding._lifetime import Lazy
-from ..._support._pandas_versions import is_str
-from ..._conversion._type_info import is_categorical
+from ..._conversion._dtypes import lists_categories
+from ..._conversion._inference import type_of, unclear_columns
+from ..._conversion._pandas_schema import PandasSchema
+from ..._conversion._retyping import with_types
 from ..._conversion._uuids import with_uuids
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
-from .._types._carried_labels import type_of_labels, with_type_of_labels
-from .._types._categories import with_categories
-from .._types._nullable import plain, types_of, with_types
 
 KEPT_AS_OBJECTS = ("integer", "integer-na", "floating", "mixed-integer-float", "datetime", "datetime64", "timedelta", "timedelta64")
 
@@ -54,7 +52,7 @@ def from_arrow(data, npartitions=1, index=None):
             table = table.set_column(i, field.name, days.view(pa.int32()))
         elif is_foreign(field.type) and field.name != index:
             column = table.column(i).to_pandas(integer_object_nulls=True)
-            types[field.name] = _carried.type_of(column) or _carried.OBJECTS
+            types[field.name] = type_of(column) or _carried.OBJECTS
             table = table.set_column(i, field.name, pa.array(_carried.encoded(column, types[field.name]), pa.large_string()))
     batch = pa.RecordBatch.from_arrays([_arrow.joined(column) for column in table.columns], names=table.column_names)
     rows = cut(_arrow.import_batch(batch, index), npartitions, new_frame)
@@ -117,15 +115,12 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
         if chunksize < 1:
             raise ValueError(f"chunksize must be at least 1, not {chunksize}")
         npartitions = max(1, -(-len(data) // chunksize))
-    data = with_wider_floats(with_dense_columns(in_index_order(data) if sort else data.copy()))
-    types, labels = types_of(data) | object_types(data), type_of_labels(data.index)
-    table = _arrow.table(with_day_counts(plain(data, types), types))
-    wrap = new_series if isinstance(data, pd.Series) else new_frame
-    made = with_types(cut(table, 1 if npartitions is None else npartitions, wrap), types)
-    made = with_known_missing(with_categories_as_in(made, data), data)
-    made = made if labels is None else with_type_of_labels(made, labels)
+    data = with_supported_dtypes(in_index_order(data) if sort else data.copy())
+    schema = schema_of(data)
+    table = _arrow.table(schema.encode(data, as_days=True))
+    made = cut(table, 1 if npartitions is None else npartitions, new_series if data.ndim == 1 else new_frame)
+    made = schema.typed(with_known_missing(made, data, schema), _abi.DK_CATEGORIES_PRESENT)
     made = made if chunksize is None else in_full_chunks(made, data.index, chunksize)
-    made = _axes.with_columns_like(made, data.columns) if data.ndim == 2 else made
     if isinstance(data.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and data.index.freq is not None:
         made = _axes.with_property(made, _axes.FREQUENCY, data.index.freq)
     return made
@@ -146,60 +141,46 @@ def in_index_order(data):
         return data.copy()
 
 
-def columns_with(data, test):
-    """The names and columns whose dtypes pass the test. A series has the name None."""
-    if data.ndim == 1:
-        return [(None, data)] if test(data.dtype) else []
-    return [(data.columns[i], data.iloc[:, i]) for i, of in enumerate(data.dtypes) if test(of)]
+def with_supported_dtypes(data):
+    """The library has no sparse columns and no float16. `data` is changed."""
+    def supported(column):
+        column = column.sparse.to_dense() if isinstance(column.dtype, pd.SparseDtype) else column
+        return column.astype("float32") if column.dtype == np.float16 else column
 
-
-def with_dense_columns(data):
-    """The library has no sparse columns."""
-    if not columns_with(data, lambda of: isinstance(of, pd.SparseDtype)):
-        return data
     if data.ndim == 1:
-        return data.sparse.to_dense()
+        return supported(data)
     for i, of in enumerate(data.dtypes):
-        if isinstance(of, pd.SparseDtype):
-            data.isetitem(i, data.iloc[:, i].array.to_dense())
+        if isinstance(of, pd.SparseDtype) or of == np.float16:
+            data.isetitem(i, supported(data.iloc[:, i]).array)
     return data
 
 
-def with_wider_floats(data):
-    """The library has no float16."""
-    names = [name for name, _ in columns_with(data, lambda of: of == np.float16)]
-    return data.astype("float32" if data.ndim == 1 else dict.fromkeys(names, "float32")) if names else data
+def type_of_data(column):
+    """Unlike in an example, categories are real, and objects that are numbers or times stay objects. Bools beside missing values
+    are native, since they are computed to objects anyway."""
+    inferred = pd.api.types.infer_dtype(column) if column.dtype == object else None
+    if inferred in KEPT_AS_OBJECTS and column.notna().any() or inferred == "boolean" and not column.hasnans:
+        return _carried.OBJECTS
+    return column.dtype if lists_categories(column.dtype) else type_of(column)
 
 
-def object_types(data):
-    """The object columns of numbers and times, which stay objects. Bools beside missing values are native, since they are
-    computed to objects anyway."""
-    def stays(column):
-        inferred = pd.api.types.infer_dtype(column)
-        return inferred in KEPT_AS_OBJECTS and column.notna().any() or inferred == "boolean" and not column.hasnans
-    if data.ndim == 2 and not data.columns.is_unique:
-        return {}
-    return {name: _carried.OBJECTS for name, column in columns_with(data, pd.api.types.is_object_dtype) if stays(column)}
+def schema_of(data):
+    types = {key: of for key, column in unclear_columns(data) if (of := type_of_data(column)) is not None}
+    schema = PandasSchema.of_example(data, types)
+    levels = data.index.levels if isinstance(data.index, pd.MultiIndex) else [data.index]
+    schema.levels |= {i: level.dtype for i, level in enumerate(levels) if lists_categories(level.dtype)}
+    return schema
 
 
-def with_categories_as_in(rows, data):
-    if data.ndim == 1:
-        return with_categories(rows, data.dtype) if isinstance(data.dtype, pd.CategoricalDtype) else rows
-    if not any(map(is_categorical, rows._kinds())):
-        return rows
-    return rows._assigned({name: with_categories(rows[name], of) for name, of in zip(rows._names(), data.dtypes)
-                           if isinstance(of, pd.CategoricalDtype) and data.columns.is_unique})
-
-
-def with_known_missing(rows, data):
+def with_known_missing(rows, data, schema):
     """Lazy `rows` of `data`. Columns without any value become literals, which take the type of other columns in concat()."""
-    if data.ndim == 2 and not data.columns.is_unique or len(data) and not data.iloc[:1].isna().to_numpy().any():
+    if len(data) and not data.iloc[:1].isna().to_numpy().any():
         return rows
     frame = rows if data.ndim == 2 else rows.to_frame("0")
     columns = [data] if data.ndim == 1 else [column for _, column in data.items()]
-    for name, column, of in zip(frame._names(), columns, frame._types()):
-        if (of == np.float64 and len(column) or column.dtype == object and is_str(of)) and column.isna().all():
-            frame = frame._assigned({name: np.nan if of == np.float64 else None})
+    for i, (name, column) in enumerate(zip(frame._names(), columns)):
+        if i not in schema.columns and (column.dtype == np.float64 and len(column) or column.dtype == object) and column.isna().all():
+            frame = frame._assigned({name: None if column.dtype == object else np.nan})
     return frame if data.ndim == 2 else frame["0"].rename(rows.name)
 
 

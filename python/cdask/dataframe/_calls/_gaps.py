@@ -7,7 +7,6 @@ from typing import Any
 from ... import _abi
 from ..._conversion import _arrow
 from .._expression._kinds import FrameBase, RowBase, SeriesBase
-from .._types._arrow_backed import kinds_of
 from ._arguments import operand
 
 NARROW = frozenset(_abi.dk_type_named(name.encode()) for name in "int8 int16 int32 uint8 uint16 uint32".split())
@@ -24,22 +23,22 @@ def has_gaps(lazy: Any, i: int = 0) -> bool:
 
 def may_be_widened(column: Any) -> bool:
     """Whether operators compute its narrow integers as int64 where they could overflow. Adding the greatest int32 shows it."""
-    if kinds_of(column) != [_abi.DK_INT32]:
-        return kinds_of(column)[0] in NARROW and has_gaps(column)
-    return kinds_of(column._like(called("widened.add", column, operand(2**31 - 1)))) == [_abi.DK_INT64]
+    if column._kinds() != [_abi.DK_INT32]:
+        return column._kinds()[0] in NARROW and has_gaps(column)
+    return column._like(called("widened.add", column, operand(2**31 - 1)))._kinds() == [_abi.DK_INT64]
 
 
 def for_arithmetic(thing: Any) -> Any:
     """An operand of pandas' arithmetic, with int64 for such columns."""
     if isinstance(thing, FrameBase):
-        names = [name for name, kind in zip(thing._names(), kinds_of(thing), strict=True) if kind in NARROW]
+        names = [name for name, kind in zip(thing._names(), thing._kinds(), strict=True) if kind in NARROW]
         return thing._assigned({name: for_arithmetic(thing[name]) for name in names}) if names else thing
     return thing.astype("int64") if isinstance(thing, SeriesBase) and may_be_widened(thing) else thing
 
 
 def is_placeholder(thing: Any) -> bool:
     """Whether it is a column of None, which is a string column only for lack of values."""
-    return isinstance(thing, SeriesBase) and kinds_of(thing) == [_abi.DK_TEXT] and (
+    return isinstance(thing, SeriesBase) and thing._kinds() == [_abi.DK_TEXT] and (
         _abi.dk_frame_column_nulls(thing._frame, 0) == _abi.DK_NULLS_ALL)
 
 
@@ -68,7 +67,7 @@ def as_numbers(column: Any) -> Any:
 
 def with_gaps_as(lazy: Any, kinds: frozenset[int], wanted: int) -> Any:
     """`lazy`, whose columns of these types have the type `wanted` if they have gaps."""
-    places = [i for i, kind in enumerate(kinds_of(lazy)) if kind in kinds and has_gaps(lazy, i)]
+    places = [i for i, kind in enumerate(lazy._kinds()) if kind in kinds and has_gaps(lazy, i)]
     if not places or isinstance(lazy, RowBase):
         return lazy
     if not isinstance(lazy, FrameBase):
@@ -89,7 +88,7 @@ def for_function(lazy: Any) -> Any:
 
 def with_new_gaps(lazy: Any) -> Any:
     """The result of a method of pandas that can add missing values. The library then knows that its narrow integers have gaps."""
-    names = [name for name, kind in zip(lazy._names(), kinds_of(lazy)) if kind in NARROW]
+    names = [name for name, kind in zip(lazy._names(), lazy._kinds()) if kind in NARROW]
     if isinstance(lazy, FrameBase):
         return lazy._assigned({name: with_new_gaps(lazy[name]) for name in names}) if names else lazy
     return lazy._like(called("where", lazy, operand(True))) if names else lazy
@@ -110,7 +109,7 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
     """`totals`, the result of the cumulative method `name` of `terms`, which fail where integers with gaps have wrapped around.
     They are accumulated within `groups`, if given."""
     kinds = {"cumsum": INTEGERS - NARROW, "cumprod": INTEGERS}.get(name, frozenset())
-    names = [key for i, (key, kind) in enumerate(zip(terms._names(), kinds_of(terms), strict=True))
+    names = [key for i, (key, kind) in enumerate(zip(terms._names(), terms._kinds(), strict=True))
              if kind in kinds and _abi.dk_frame_column_nulls(terms._frame, i) != _abi.DK_NULLS_NONE]
     if names and totals.ndim == 2:
         return totals._assigned({key: checked_totals(totals[key], terms[key], name, groups) for key in names})
@@ -129,5 +128,5 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
 
 def places_with_gaps(thing: Any) -> list[int]:
     """The positions of an operand's integer columns with gaps."""
-    kinds = kinds_of(thing) if isinstance(thing, (FrameBase, SeriesBase)) else []
+    kinds = thing._kinds() if isinstance(thing, (FrameBase, SeriesBase)) else []
     return [i for i, kind in enumerate(kinds) if kind in INTEGERS and has_gaps(thing, i)]

@@ -1,12 +1,12 @@
 """The levels of the index as lazy columns, and indexes that are made of columns."""
 from __future__ import annotations
 
-import ctypes
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from ... import _abi
 from ..._binding._lifetime import Lazy
+from ..._conversion._retyping import multi_index, with_index
 from ._kinds import new_series
 
 if TYPE_CHECKING:
@@ -40,42 +40,12 @@ def level_names(rows: Any) -> list[Any]:
     return [level.name for level in levels_of(rows)]
 
 
-def kinds_of_levels(frame: Any) -> list[int]:
-    """The types of the levels of the index of `frame`."""
-    count = _abi.dk_frame_index_nlevels(frame)
-    if count == 1:
-        return [_abi.dk_frame_index_dtype(frame)]
-    levels = [_abi.dk_index_level(frame, i) for i in range(count)]
-    kinds = [_abi.dk_frame_column_dtype(level, 0) for level in levels]
-    for level in levels:
-        _abi.dk_forget(level)
-    return kinds
-
-
 def with_labels(rows: Any, make: Callable[[Any], Any]) -> Any:
     """The same rows with labels that `make` makes of theirs, a lazy column."""
     if not hasattr(rows, "columns"):
         return with_labels(rows.to_frame("0"), make)["0"].rename(rows.name)
     labels = rows.index.to_series().rename("label")
     return rows.set_index(make(labels).rename(rows.index.name), sort=False)
-
-
-def multi_index(keys: Any, levels: list[Any]) -> Lazy:
-    """Lazy row keys as an index with the names and types of the lazy columns `levels`."""
-    frames = (_abi.dk_frame * len(levels))(*(level._frame for level in levels))
-    return Lazy(_abi.dk_multi_index(keys._frame, frames, len(levels)))
-
-
-def with_index(rows: Any, index: Any) -> Any:
-    """The rows in their order, with a lazy column as their index."""
-    if rows.ndim == 1:
-        return with_index(rows.to_frame("0"), index)["0"].rename(rows.name)
-    return rows._like(_abi.dk_set_index(rows._frame, index._frame, ctypes.byref(_abi.dk_set_index_options(no_sort=True))))
-
-
-def with_levels_like(rows: Any, levels: list[Any]) -> Any:
-    """Rows with a MultiIndex, whose levels get the names and types of `levels`. The stored values stay."""
-    return with_index(rows, multi_index(Lazy(_abi.dk_index(rows._frame)), levels))
 
 
 def indexed_by(rows: Any, levels: list[Any]) -> Any:

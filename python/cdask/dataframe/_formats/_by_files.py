@@ -11,8 +11,8 @@ from ..._conversion import _labels
 from ..._support._sizes import parse_bytes
 from .._functions._mapped import Made, from_calls
 from .._functions._meta import as_meta
-from .._operations._logical_columns import wide_type_like
 from .._support._typed import Typed
+from .._types._results import wide_type_like
 from ._listing import list_files
 from ._storage import open_file
 

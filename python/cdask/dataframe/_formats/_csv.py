@@ -14,7 +14,6 @@ from ..._binding._warnings import Told, advise
 from ..._conversion import _labels
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame
-from .._types._nullable import with_given_types
 from ._by_files import nbytes
 from ._csv_backend import is_by_column, with_inferred_backend, with_integers_only
 from ._csv_by_pandas import or_by_pandas
@@ -29,7 +28,7 @@ from ._csv_options import check_others
 from ._csv_rows import index_column, labelled, set_columns, set_header, set_rows
 from ._dtype_backend import BACKENDS
 from ._file_systems import with_storage
-from ._text_types import kind_of_cells, kind_of_dates, with_parsed_unit, with_wide_dates
+from ._text_types import kind_of_cells, kind_of_dates, with_given_types, with_parsed_unit, with_wide_dates
 
 if TYPE_CHECKING:
     from .._frames import DataFrame

@@ -6,9 +6,10 @@ from typing import Any
 import pandas as pd
 
 from ..._conversion import _arrow, _logical
+from ..._conversion._dtypes import has_backed_form
 from ..._support._pandas_versions import is_str
 from .._operations._nested_columns import with_arrow_nested
-from .._types._arrow_backed import has_backed_form, with_marks
+from .._types._arrow_backed import with_marks
 
 BACKENDS = (None, "numpy_nullable", "pyarrow")
 

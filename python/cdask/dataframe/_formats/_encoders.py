@@ -16,11 +16,11 @@ from pandas.io.common import get_handle
 
 from ... import _abi, _tasks
 from ..._conversion import _arrow, _carried, _labels, _logical, _nested, _values
+from ..._conversion._pandas_schema import PandasSchema, restoring, types_with_labels
 from ..._conversion._uuids import UUID
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._stored_values import with_json_values
 from .._support._typed import with_columns
-from .._types._nullable import Restored, restoring, types_with_labels
 from ._file_ends import Start, TextFormat, without_mark
 from ._file_types import with_intervals
 from ._given_schema import as_field, as_optional
@@ -44,6 +44,7 @@ class Encoder:
 
     def __init__(self, rows: Any, notes_dtypes: bool = False) -> None:
         self.restore, self.names = restoring(rows._frame, notes_dtypes), list(rows._names())
+        self.labels = _labels.columns_of(self.names) if self.restore and rows.ndim == 2 else None
 
     def run(self, arguments: list[Any]) -> bytes | None:
         part, *piece = arguments
@@ -53,11 +54,9 @@ class Encoder:
         """The library may have reordered the columns, and dropped the keys of partition_on and the index."""
         if self.restore is None:
             return part
-        columns = self.restore.columns
-        if isinstance(part, pd.DataFrame) and list(part.columns) != self.names and len(set(self.names)) == len(self.names):
-            types = {self.names[i]: of for i, of in columns.items()}
-            columns = {i: types[name] for i, name in enumerate(part.columns) if name in types}
-        return Restored(columns, {} if isinstance(part.index, pd.RangeIndex) else self.restore.levels)(part)
+        levels = {} if isinstance(part.index, pd.RangeIndex) else self.restore.levels
+        names = self.labels if part.ndim == 2 else None
+        return PandasSchema(self.restore.columns, levels, names=names)(part)
 
     def encode(self, part: Any, piece: Piece) -> bytes:
         raise NotImplementedError

@@ -7,9 +7,11 @@ import pandas as pd
 import pyarrow as pa
 
 from ..._conversion import _carried, _logical
+from ..._conversion._axes import kinds_of_levels
+from ..._conversion._dtypes import has_backed_form, kind_of
+from ..._conversion._retyping import with_levels, with_types
+from ..._conversion._type_info import info
 from .._types._arrow_backed import with_marks
-from .._types._carried_labels import with_backed_index, with_type_of_labels
-from .._types._nullable import with_types
 
 ARROW_KEYS = "cdask.arrow_keys"  # in a footer: the Hive keys that were Arrow-backed times, one in each line
 
@@ -98,9 +100,11 @@ def with_noted_types(rows: Any, schema: pa.Schema, index: list[str]) -> Any:
         return rows
     rows = with_marks(rows, [name for name, dtype in zip(rows._names(), rows._types())
                              if name in backed and dtype != "category" and not _logical.is_bytes(dtype)])
-    if len(index) == 1 and index[0] in backed and index[0] not in rows.columns:
-        rows = with_backed_index(rows)
     periods = {field.name: of for field in schema if (of := period_of(field.type)) is not None}
-    if len(index) == 1 and index[0] in periods and index[0] not in rows.columns:
-        rows = with_type_of_labels(rows, periods[index[0]])
-    return with_types(rows, {name: of for name, of in periods.items() if name in rows.columns})
+    if len(index) == 1 and index[0] not in rows.columns:
+        [kind] = kinds_of_levels(rows._frame)
+        if index[0] in periods:
+            rows = with_levels(rows, {0: kind_of(periods[index[0]])})
+        elif index[0] in backed and has_backed_form(kind) and not _logical.is_bytes(rows._index_type):
+            rows = with_levels(rows, {0: info(kind).marked})
+    return with_types(rows, periods)

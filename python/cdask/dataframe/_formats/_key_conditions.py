@@ -9,8 +9,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._conversion._dtypes import is_nullable
 from .._calls._from_memory import from_pandas
-from .._types._nullable import is_nullable
 from ._filters import NONE_OF, ONE_OF, Groups, condition_on
 from ._key_spellings import EQUALITIES, in_one_type, kind_of, normalized
 from ._probes import probed

@@ -12,8 +12,8 @@ import pyarrow as pa
 from ... import _abi, _context
 from ..._binding import _errors
 from ..._conversion import _arrow
+from ..._conversion._pandas_schema import decoded, is_restored
 from .._calls._arguments import name_list
-from .._types._nullable import is_restored, typed
 from ._storage import located
 
 # Parameters of pyarrow's partitionings, with the values that the library's rules match.
@@ -93,5 +93,5 @@ def keys_of(paths: Any, options: _abi.dk_parquet_options) -> tuple[list[str], pd
     keys = pd.DataFrame(index=pd.RangeIndex(len(files)))
     for name, column, kind in zip(batch.schema.names, columns, kinds):
         values = pd.Series(_arrow.values_of_table(column))
-        keys[name] = typed(values, _arrow.dtype(kind)) if is_restored(kind) else values
+        keys[name] = decoded(values, _arrow.dtype(kind)) if is_restored(kind) else values
     return [located(os.fsdecode(one)) for one in files.cast(pa.large_binary()).to_pylist()], keys

@@ -15,7 +15,6 @@ from .._calls._from_memory import from_pandas
 from .._functions._mapped import divided
 from .._functions._meta import as_meta, types_behind_object
 from .._support._typed import typed, types_of
-from .._types._carried_labels import type_of_labels, with_plain_labels
 from ._by_files import nbytes
 from ._database import Database, sqlalchemy
 from ._filters import Groups, columns_of, groups_of, mask_of
@@ -61,12 +60,10 @@ class Partitions:
         return conformed(rows[list(meta.columns)].set_axis(pd.Index(labels.array, name=name)), meta)
 
     def __call__(self, numbers: pd.Series, request: str) -> pd.DataFrame:
-        columns, number = self.columns, int(numbers.iloc[0])
+        number = int(numbers.iloc[0])
         if self.unchecked and number == 0:
             self.ranges.check_order(self.unchecked)
-        rows = self.read(self.parts[number], json.loads(request))
-        # The labels of one partition may not show their logical type.
-        return with_plain_labels(rows, type_of_labels(columns.meta.index)) if columns.index in columns.types else rows
+        return self.read(self.parts[number], json.loads(request))
 
     def frame(self) -> Any:
         columns, numbers = self.columns, from_pandas(pd.Series(np.arange(len(self.parts))), npartitions=len(self.parts))

@@ -13,9 +13,10 @@ from ..._computing import _replay
 from ..._computing._collections import compute as compute_all
 from ..._computing._portable import steps_of
 from ..._conversion import _carried, _labels, _logical
+from ..._conversion._pandas_schema import types_with_labels
 from ...delayed import delayed
 from .._expression._collections import Collection
-from .._types._nullable import types_with_labels, with_plain_times
+from .._types._arrow_backed import with_plain_times
 from ._database import Database, sqlalchemy
 from ._sql_target import Target
 from ._sql_tasks import TableWriter

@@ -5,12 +5,14 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any
 
+import numpy as np
 import pandas as pd
 import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _arrow, _logical
-from ..._conversion._date32 import as_dates
+from ..._conversion._dtypes import is_arrow_time, is_date_type
+from ..._conversion._retyping import as_dates, marked
 from ..._conversion._uuids import UUID
 from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT
 from .._types._arrow_backed import dtype_of_name
@@ -78,3 +80,19 @@ def with_epochs(rows: Any, unit: str) -> Any:
 
     names = [name for name, of in zip(rows._names(), rows._types()) if _logical.is_wide(of)]
     return rows._assigned({name: counts(rows[name]) for name in names}) if names and unit in ("s", "ms", "us") else rows
+
+
+def with_given_types(lazy: Any, dtype: Any) -> Any:
+    """`lazy`, the columns of a file, with the nullable types among those that `read_csv` was given."""
+    types, dates = {}, {}
+    for name, found in zip(lazy.columns, lazy._types()):
+        of = dtype.get(name) if isinstance(dtype, Mapping) else dtype
+        if of is None and isinstance(dtype, defaultdict) and dtype.default_factory:
+            of = dtype.default_factory()
+        is_time = of is not None and is_arrow_time(dtype_of_name(of)) and found.kind in "mM"
+        if is_time and is_date_type(dtype_of_name(of)) and isinstance(found, np.dtype) and not _logical.is_wide(found):
+            dates[name] = marked(as_dates(lazy[name]))
+        elif is_time or of is not None and _arrow.kind_of(of) != _arrow.plain_kind_of(of) == _arrow.kind_of(found):
+            types[name] = of
+    lazy = lazy._assigned(dates) if dates else lazy
+    return lazy.astype(types) if types else lazy

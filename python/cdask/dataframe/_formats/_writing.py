@@ -15,7 +15,7 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._binding._warnings import advise
 from ...delayed import delayed
-from .._types._nullable import with_plain_times
+from .._types._arrow_backed import with_plain_times
 from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, for_json, needs_encoder
 from ._file_ends import TextFormat
 from ._file_systems import with_storage

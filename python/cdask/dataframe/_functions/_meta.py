@@ -13,10 +13,11 @@ from ..._computing import _collections, _replay
 from ..._conversion import _arrow, _carried, _labels, _logical
 from ..._conversion._dtypes import REAL_CATEGORIES, has_real_categories, lists_categories, whole_type
 from ..._conversion._extensions import Extension, is_extension
+from ..._conversion._inference import types_of, unclear_columns
+from ..._conversion._pandas_schema import as_for_user
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._support._pandas_versions import is_str
 from ..._binding._warnings import advise
-from .._types._nullable import as_for_user, types_of
 
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
             "M": pd.to_datetime(["2000-01-01", "2000-01-02"]),
@@ -156,8 +157,7 @@ def of_first_rows(call, lazies, func):
 def types_behind_object(meta, lazies, call):
     """The types that tables do not have, of the columns that `meta` only calls `object`: these may be texts or any objects of
     Python. The call tells it by what it makes of dummy rows, or if it fails with these, of the first real ones at hand."""
-    columns = [(None, meta)] if isinstance(meta, pd.Series) else meta.items()
-    unclear = [name for name, column in columns if column.dtype == object and column.isna().all()]
+    unclear = [name for name, column in unclear_columns(meta) if column.dtype == object and column.isna().all()]
 
     def examples():
         yield lambda: [None if one is None else one._example() for one in lazies]

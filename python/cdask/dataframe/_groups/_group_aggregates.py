@@ -19,7 +19,6 @@ from .._calls._same_rows import side_by_side
 from .._operations._distinct import spread_out
 from .._operations._group_keys import grouped
 from .._operations._nested_columns import as_python_numbers, suffix_of_lists, with_suffix
-from .._types._arrow_backed import kinds_of
 from ._group_builtins import aggregated_by_builtin, composed_of_builtins, is_collected_natively
 from ._group_labels import OF_NOTHING
 from ._group_recipes import aggregate, by_name, composed
@@ -331,7 +330,7 @@ def collected(groups: Any) -> Any:
     numbers = [name for name, of in zip(own._names(), own._types()) if of.kind in "iuf"]
     rows = as_python_numbers(own) if own.ndim == 1 else own._assigned({name: as_python_numbers(own[name]) for name in numbers})
     groups = grouped(rows, groups._keys, groups._options, all_rows=groups._options.get("all_rows", groups._rows))
-    made, suffixes = groups._made(_abi.dk_aggregate(groups._frame, b"list"), "list"), list(map(suffix_of_lists, kinds_of(rows)))
+    made, suffixes = groups._made(_abi.dk_aggregate(groups._frame, b"list"), "list"), list(map(suffix_of_lists, rows._kinds()))
     if made.ndim == 1:
         return with_suffix(made, suffixes[0])
     return made._assigned({name: with_suffix(made[name], suffix) for name, suffix in zip(rows._names(), suffixes)})

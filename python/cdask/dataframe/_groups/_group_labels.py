@@ -10,11 +10,12 @@ import pandas as pd
 from ... import _abi
 from ..._binding._lifetime import Lazy
 from ..._conversion import _axes, _labels
+from ..._conversion._retyping import multi_index
 from ..._support._pandas_versions import IS_PANDAS_2, is_str
 from .._calls._gaps import with_new_gaps
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
-from .._expression._index_levels import levels_of, multi_index
+from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._functions._rowwise import rowwise
 from .._operations._group_keys import grouped

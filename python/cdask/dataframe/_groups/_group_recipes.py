@@ -12,6 +12,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _carried, _logical
+from ..._conversion._dtypes import is_nullable
 from ..._support._pandas_versions import IS_PANDAS_2, holds_strings, is_str
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
@@ -21,7 +22,6 @@ from .._functions._whole_groups import Bound
 from .._operations._logical_methods import lacks_kernels
 from .._operations._reductions import judged, where
 from .._types._categories import in_order_like, is_ordered
-from .._types._nullable import is_nullable
 from ._group_columns import aggregated_by_pandas
 from ._group_labels import OF_NOTHING, has_categories, named_like, strings_of
 from ._group_runs import comparable, numbered

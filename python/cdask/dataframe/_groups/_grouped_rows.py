@@ -13,6 +13,7 @@ from ... import _abi
 from ..._binding._ignored import TUNING
 from ..._computing import _replay
 from ..._conversion import _labels
+from ..._conversion._pandas_schema import as_for_user
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of as levels
@@ -26,7 +27,7 @@ from .._operations._logical_methods import with_any_precision
 from .._support._typed import nullable, typed, types_of, with_columns
 from .._types._categories import with_real_categories
 from .._types._level_categories import remember
-from .._types._nullable import as_for_user, wide_types_of
+from .._types._results import wide_types_of
 from ._group_builtins import applied_by_builtin
 from ._group_counts import value_counts
 from ._group_labels import are_plain, are_sorted, as_visited, has_categories, row_key_of

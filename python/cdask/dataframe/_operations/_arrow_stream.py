@@ -11,9 +11,9 @@ from ... import _abi, _compute, _context
 from ..._binding._warnings import Told
 from ..._computing import _replay
 from ..._conversion import _arrow, _carried, _logical, _nested, _words
+from ..._conversion._pandas_schema import arrow_of, types_with_labels
 from ..._conversion._uuids import with_uuids
 from .._expression._index_levels import levels_of
-from .._types._nullable import arrow_of, types_with_labels
 
 KEPT_INDEX = "__index_of_batches__"  # a stream leaves out an index without a name that only counts the rows
 

@@ -8,8 +8,9 @@ import pandas as pd
 
 from ... import _abi, _tasks
 from ..._conversion import _arrow, _carried, _labels, _logical
-from ..._conversion._dtypes import knows_categories, lists_categories
+from ..._conversion._dtypes import is_arrow_date, is_nullable, knows_categories, lists_categories
 from ..._conversion._extensions import is_extension
+from ..._conversion._retyping import marked, with_categories, with_type
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
 from .._calls._hive_keys import beside_values
 from .._expression._kinds import RowsBase, SeriesBase
@@ -18,9 +19,8 @@ from .._functions._in_pass import called_where
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._translation._conditions import native
-from .._types._arrow_backed import dtype_of_name, gets_mark, marked, with_marks_of, without_mark
-from .._types._categories import dtype_of, with_categories
-from .._types._nullable import is_arrow_date, is_nullable, with_types
+from .._types._arrow_backed import dtype_of_name, gets_mark, with_marks_of, without_mark
+from .._types._categories import dtype_of
 from ._logical_columns import cast_natively, cast_to_wide, is_parsed_as_times, parsed_as_wide
 from ._object_keys import as_objects, has_objects
 
@@ -57,7 +57,7 @@ def floats_as_integers(column: Any, dtype: Any) -> Any:
     fits = (floats == native("floor", floats)) & floats.between(float(max(limits.min, -2**62)), float(min(limits.max, 2**62)))
     integers = native("case", fits, native("astype", native("case", fits, floats, 0.0), "int64"))  # the cast refuses NaN
     made = called_where(integers, floats.notna() & ~fits, _tasks.Call(only_column_as, (_tasks.Slot(0), dtype), {}, True), column)
-    return column._of_values(with_types(made, {None: pd.Int64Dtype()})._cast(dtype).rename(column.name))
+    return column._of_values(with_type(made, pd.Int64Dtype())._cast(dtype).rename(column.name))
 
 
 def times_as_texts(rows):

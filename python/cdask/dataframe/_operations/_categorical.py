@@ -9,12 +9,13 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._computing._collections import compute
 from ..._conversion._dtypes import knows_categories
+from ..._conversion._retyping import with_categories
 from ..._support._absent import missing
 from .._calls._hive_keys import beside_categories, is_integer_key
 from .._calls._lookup_tables import looked_up
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
-from .._types._categories import as_values, is_ordered, with_categories
+from .._types._categories import as_values, is_ordered
 from ._pivot import values_of
 
 if TYPE_CHECKING:

@@ -20,7 +20,6 @@ from .._functions._level_alignment import concat_by_partition, is_plain_index, w
 from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._rowwise import by_position, rowwise
-from .._types._arrow_backed import kinds_of
 from .._types._categories import as_values_unless_equal
 from .._types._integers import with_exact_columns, with_exact_indexes
 from ._dask_collections import own_rows
@@ -213,7 +212,7 @@ def have_other_levels(frames: list[Any]) -> bool:
     counts = {_abi.dk_frame_index_nlevels(one._frame) for one in frames}
     if counts == {1} or len(counts) > 1:
         return False
-    return len({tuple((level.name, *kinds_of(level)) for level in levels_of(one)) for one in frames}) > 1
+    return len({tuple((level.name, *level._kinds()) for level in levels_of(one)) for one in frames}) > 1
 
 
 def by_levels_as_columns(frames: list[Any], join: str) -> Any:

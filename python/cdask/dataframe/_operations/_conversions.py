@@ -9,6 +9,7 @@ import pandas as pd
 
 from ..._binding._ignored import warn_of_unused
 from ..._computing._collections import compute
+from ..._conversion._dtypes import is_nullable
 from ..._support._pandas_versions import IS_PANDAS_2, STR, TIME_UNIT, holds_strings, is_str
 from ...delayed import delayed
 from .._calls._arguments import operand
@@ -21,7 +22,6 @@ from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
 from .._types._categories import as_values
 from .._types._integers import numpy_dtype
-from .._types._nullable import is_nullable
 from ._dask_collections import is_dask_array, own_rows
 
 if TYPE_CHECKING:

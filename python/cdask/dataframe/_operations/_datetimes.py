@@ -4,8 +4,8 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _carried, _zones
+from ..._conversion._retyping import as_dates
 from ..._support import _absent
-from ..._conversion._date32 import as_dates
 from .._calls._arguments import operand
 from .._calls._native import made_of
 from .._expression._kinds import SeriesBase, new_collection

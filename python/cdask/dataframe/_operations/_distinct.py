@@ -9,12 +9,12 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _carried, _labels
+from ..._conversion._dtypes import is_nullable
 from .._calls._arguments import label_list, refuse
 from .._expression._collections import Collection
 from .._expression._kinds import new_series
 from .._functions._gather import with_all_rows
 from .._support._in_place import in_place
-from .._types._nullable import is_nullable
 from ._object_keys import as_key
 from ._reshaping import cut
 from ._row_counts import RowCounts, partitioned_counts

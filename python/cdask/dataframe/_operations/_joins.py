@@ -14,6 +14,7 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._binding._lifetime import Lazy
 from ..._conversion import _carried, _labels
+from ..._conversion._pandas_schema import types_with_labels
 from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns, beside_values
@@ -23,7 +24,6 @@ from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._level_alignment import with_categories_of
 from .._types._categories import as_values, as_values_unless_equal, dtype_of, is_ordered
 from .._types._integers import with_common_keys, with_exact_columns, with_exact_indexes
-from .._types._nullable import types_with_labels
 from ._concat import with_object_indexes
 from ._dask_collections import own_rows
 from ._object_keys import as_objects, has_objects, stacked_values, unified

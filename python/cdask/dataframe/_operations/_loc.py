@@ -11,11 +11,11 @@ import pandas as pd
 from ... import _abi
 from ..._binding import _lifetime
 from ..._conversion import _arrow, _carried, _logical
+from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import is_near, literal
 from .._functions._gather import gathered
 from .._functions._mapped import divided
 from .._functions._numbered import placed
-from .._types._carried_labels import plain_labels, span_of
 from ._dask_collections import is_dask_array
 from ._from_array import column_of
 from ._levels import by_levels
@@ -204,3 +204,17 @@ def listed(rows: Any, keys: Any) -> Any:
         _abi.dk_table_unref(table)
     is_sorted = labels.dtype == rows._index_type and len(labels) and labels.is_monotonic_increasing
     return divided(made, labels.iloc[[0, -1]]) if is_sorted and rows.known_divisions and made.npartitions == 1 else made
+
+
+def span_of(key: Any, dtype: Any) -> tuple[int, int]:
+    """The numbers of the first and the last period that a label means: "2015-05" is all days of that month.
+    Errors: TypeError, it is no time, or a period of another length."""
+    try:
+        if isinstance(key, pd.Period):
+            if key.freq != dtype.freq:
+                raise ValueError(f"it is a period of {key.freqstr}")
+            return key.ordinal, key.ordinal
+        meant = pd.Period(key) if isinstance(key, str) else pd.Period(key, dtype.freq)
+        return meant.asfreq(dtype.freq, "S").ordinal, meant.asfreq(dtype.freq, "E").ordinal
+    except ValueError as problem:
+        raise TypeError(f"{key!r} is not a valid value for an index of {dtype}: {problem}") from None

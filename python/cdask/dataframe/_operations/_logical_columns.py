@@ -1,4 +1,4 @@
-"""Casts, accessors and function results of columns with logical types (_conversion/_logical.py)."""
+"""Casts, accessors and loc of columns with logical types (_conversion/_logical.py)."""
 from __future__ import annotations
 
 import functools
@@ -9,14 +9,11 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _arrow, _carried, _logical
+from ..._conversion import _arrow, _logical
 from ..._support._pandas_versions import holds_strings
-from .._expression._index_levels import levels_of
 from .._functions._meta import is_near
 from .._functions._rowwise import rowwise
 from .._types._arrow_backed import dtype_of_name, with_marks_of
-from .._types._carried_labels import are_uuids, is_promised, type_of_level
-from .._types._nullable import types_with_labels
 from ._lists import Accessor
 
 SAMPLED_PARTITIONS, SAMPLED_ROWS = 8, 8192
@@ -120,91 +117,6 @@ class WideDatetimes:
             return type(self._series)(_abi.dk_dt(self._series._frame, name.encode()))
         except (TypeError, ValueError):
             return getattr(Accessor(self._series, "dt"), name)
-
-
-def carried_type(dtype: Any, own: list[Any]) -> Any:
-    """The type for a function's result that has `dtype` for made-up rows of the types `own`. New decimals may have any digits,
-    new times of day a zone, and new bytes other values among them, so they are objects."""
-    if _logical.is_decimal(dtype):
-        scale = _logical.scale_of(dtype)
-        is_known = any(of == dtype and _logical.scale_of(of) == scale for of in filter(_logical.is_decimal, own))
-    elif _carried.is_times(dtype) or _logical.is_bytes(dtype):
-        is_known = _carried.kind_of(dtype) in map(_carried.kind_of, own)
-    else:
-        return dtype
-    return dtype if is_known else _carried.OBJECTS
-
-
-def wide_types_made(meta: Any, names: list[Any], own: list[Any]) -> dict[Any, Any]:
-    """The times that a function makes of rows with wide ones are wide, too, except in columns that had the same name and were
-    not. With these come the types of object_types_made()."""
-    objects = object_types_made(meta, names, own)
-    if not any(map(_logical.is_wide, own)):
-        return objects
-    near = {name for name, of in zip(names, own) if not _logical.is_wide(of)} if meta.ndim == 2 else set()
-    columns = meta.items() if meta.ndim == 2 else [(None, meta)]
-    return objects | {name: wide for name, column in columns if name not in near and (wide := wide_type_like(column)) is not None}
-
-
-def object_types_made(meta: Any, names: list[Any], own: list[Any]) -> dict[Any, Any]:
-    """The objects that a function makes of Python objects may be of any type, whatever that of the example is. New strings are
-    strings, and columns that keep their names keep their types."""
-    if not any(map(_carried.is_any, own)):
-        return {}
-    before = dict(zip(names, own)) if meta.ndim == 2 else {}
-
-    def are_any(name: Any, column: pd.Series) -> bool:
-        if name in before:
-            return _carried.is_any(before[name])
-        return any(type(value) is not str for value in column.dropna()) if column.notna().any() else len(column) > 0
-
-    columns = meta.items() if meta.ndim == 2 else [(None, meta)]
-    return {name: _carried.OBJECTS for name, column in columns if column.dtype == object and are_any(name, column)}
-
-
-def uuid_types_made(meta: Any, own: list[Any]) -> dict[Any, Any]:
-    """The UUIDs that a function makes of rows with such a column are no arbitrary objects."""
-    columns = () if "uuid" not in map(_logical.name_of, own) else meta.items() if meta.ndim == 2 else [(None, meta)]
-    return {name: _logical.UUIDS for name, column in columns if column.notna().any() and are_uuids(column)}
-
-
-def wide_type_like(example: Any) -> Any:
-    if isinstance(example.dtype, pd.ArrowDtype):
-        return backed if _logical.is_wide(backed := _logical.backed(example.dtype)) else None
-    is_date = example.dtype == object and pd.api.types.infer_dtype(example) == "date"
-    return _logical.WIDE_DATES if is_date else _logical.widened(example.dtype)
-
-
-def logical_level_made(level: pd.Index, own: Any) -> Any:
-    """The logical type of a function's index values that look like those of type `own` that it got; else None."""
-    if _carried.is_any(own):
-        return own if level.dtype == object or holds_strings(level.dtype) else None
-    if _logical.name_of(own) is None:
-        return None
-    if _logical.is_wide(own):
-        is_like = level.dtype == own and level.inferred_type == "empty"  # dates, of which there are none
-        return own if is_like else wide_type_like(level)
-    if _logical.name_of(own) == "uuid" and are_uuids(level):
-        return own
-    return own if level.dtype == own and level.inferred_type in ("decimal", "bytes", "empty", "unknown-array") else None
-
-
-def logical_labels_made(index: pd.Index, rows: Any, wide_types: dict[Any, Any] | None = None) -> Any:
-    """The same for the index that a function of `rows` gives, or a list for its levels. It may have been a column. `wide_types`
-    are those of values that the function knows by other names than `rows` does."""
-    if not wide_types and not any(_logical.name_of(of) or _carried.is_any(of) for of in types_with_labels(rows)):
-        return None
-    before = levels_of(rows)
-    renamed = {name: level.dtype for name, level in zip(index.names, before) if is_promised(level.dtype)}
-    own = renamed | dict(zip(rows._names(), rows._types())) | {level.name: level.dtype for level in before} | (wide_types or {})
-    levels = [index.get_level_values(i) for i in range(index.nlevels)]
-    # pandas infers the dtype of a new index from its values, so only the name tells that they were objects.
-    keys = [name for name, of in own.items() if _carried.is_any(of) and not isinstance(index, pd.RangeIndex)
-            and (name is not None or name in (wide_types or ()))]
-    found = [_carried.OBJECTS if level.name in keys else logical_level_made(level, own.get(level.name)) for level in levels]
-    if len(found) == 1 or all(of is None for of in found):
-        return found[0]
-    return [type_of_level(level) if of is None else of for level, of in zip(levels, found)]
 
 
 def rows_by_index(rows: Any, key: Any) -> Any:

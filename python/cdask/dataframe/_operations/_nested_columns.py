@@ -9,11 +9,10 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _arrow, _carried, _nested
+from ..._conversion._dtypes import backed_dtype, is_nullable
 from .._calls._arguments import label_list, operand
 from .._calls._native import made_of
 from .._calls._same_rows import side_by_side
-from .._types._arrow_backed import backed_dtype, kinds_of
-from .._types._nullable import is_nullable
 
 
 def arrow_type_of(column: Any) -> pa.DataType:
@@ -23,13 +22,13 @@ def arrow_type_of(column: Any) -> pa.DataType:
 
 def with_suffix(column: Any, suffix: str) -> Any:
     """The same nested values, which reach pandas as the suffix says (_conversion/_nested.py)."""
-    name = _nested.name_of_kind(kinds_of(column)[0]).removesuffix(_nested.PYTHON).removesuffix(_nested.ARROW)
+    name = _nested.name_of_kind(column._kinds()[0]).removesuffix(_nested.PYTHON).removesuffix(_nested.ARROW)
     return column._like(_abi.dk_astype(column._frame, _nested.kind_named(name + suffix)))
 
 
 def with_arrow_nested(rows: Any) -> Any:
     """The frame, with Arrow-backed dtypes for its nested columns."""
-    names = [name for name, kind in zip(rows._names(), kinds_of(rows)) if _nested.is_kind(kind)]
+    names = [name for name, kind in zip(rows._names(), rows._kinds()) if _nested.is_kind(kind)]
     return rows.assign(**{name: with_suffix(rows[name], _nested.ARROW) for name in names}) if names else rows
 
 
@@ -160,7 +159,7 @@ class Structs:
     def dtypes(self) -> pd.Series:
         """The dtypes of the fields, by their names."""
         names = field_names(self._series)
-        return pd.Series([_arrow.dtype(kinds_of(self.field(i))[0]) for i in range(len(names))], names, dtype=object)
+        return pd.Series([_arrow.dtype(self.field(i)._kinds()[0]) for i in range(len(names))], names, dtype=object)
 
     def field(self, name_or_index: str | int | Sequence[str | int]) -> Any:
         """Extracts one field of each struct. From Parquet, only this field is read.

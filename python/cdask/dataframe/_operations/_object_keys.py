@@ -20,6 +20,7 @@ from ..._binding._warnings import advise
 from ..._conversion import _carried, _nested, _objects
 from ..._conversion._dtypes import has_mixed_categories, whole_type
 from ..._conversion._extensions import is_extension
+from ..._conversion._retyping import with_type
 from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
 from .._calls._native import made_of
@@ -27,7 +28,6 @@ from .._expression._kinds import new_series
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
 from .._types._categories import as_values, dtype_of
-from .._types._nullable import with_types
 
 MANY = 1_000_000  # objects in one task, of which the user is told
 
@@ -43,7 +43,7 @@ def strings_of(objects: Any) -> Any:
 
 def objects_of(strings: Any) -> Any:
     """The opposite of strings_of()."""
-    return with_types(strings, {None: _carried.OBJECTS})
+    return with_type(strings, _carried.OBJECTS)
 
 
 def key_part(strings: Any) -> Any:

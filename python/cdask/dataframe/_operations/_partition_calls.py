@@ -6,9 +6,10 @@ import pandas as pd
 
 from ... import _abi, _tasks
 from ..._computing import _replay
-from ..._conversion import _arrow, _axes, _carried, _logical, _values
+from ..._conversion import _arrow, _carried, _labels, _logical, _values
 from ..._computing._collections import compute
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
+from ..._conversion._pandas_schema import PandasSchema, receiving, restoring
 from ...delayed import collect, delayed
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings
@@ -38,12 +39,10 @@ from .._functions._user_meta import (
     with_first_values,
 )
 from .._support._typed import Typed
-from .._types._arrow_backed import with_marks_of
-from .._types._carried_labels import type_of_labels, with_index_mark_of, with_type_of_labels
-from .._types._nullable import Plain, Restored, plain, receiving, restoring, types_of, with_types
+from .._types._arrow_backed import with_index_mark_of, with_marks_of
+from .._types._results import levels_made, types_made
 from ._conversions import partitions_to_numeric
 from ._dask_collections import array_of, is_array, package
-from ._logical_columns import carried_type, logical_labels_made, uuid_types_made, wide_types_made
 from ._to_datetime import mapped_natively
 
 
@@ -74,6 +73,19 @@ class OnIndex:
             return made
         restore = (self.received or {}).get(0)
         return pd.Series(made, (restore(partition) if restore else partition).index)
+
+
+class Encoding:
+    """Runs a call, whose result gets the values that tables store."""
+
+    def __init__(self, call, schema):
+        self.call, self.schema = call, schema
+
+    def __call__(self, *parts):
+        made = self.call.run(list(parts))
+        if self.schema.names is None and self.schema.columns and not isinstance(made, pd.Series):
+            made = pd.Series([made])  # one value of a partition
+        return self.schema.encode(made) if isinstance(made, (pd.DataFrame, pd.Series)) else made
 
 
 class PartitionCalls(RowsBase):
@@ -187,13 +199,12 @@ class PartitionCalls(RowsBase):
         """Runs `call` with every partition, which is its slot 0; `build` says what else it gets, and what goes with the
         result. `name` is that of the tasks. The lazy objects `given` are in the last slots. `types` are those that tables do
         not have; default: those of `meta`, and `behind_object` those that it cannot tell. `marks_times`: plain times in `meta`
-        may stand for Arrow-backed ones. `wide_types`: as in logical_labels_made(). With a `guess`, a partition
+        may stand for Arrow-backed ones. `wide_types`: as in levels_made(). With a `guess`, a partition
         that does not fit `meta` corrects it."""
         meta = as_meta(meta)
-        types = {**(self._types_made(meta) if types is None else types), **(behind_object or {})}
-        carried = {key: of for key, of in types.items() if _carried.is_carried(of) or _arrow.is_dates(of)}
-        declared = logical_labels_made(meta.index, self, wide_types)
-        labels = type_of_labels(meta.index) if declared is None else declared
+        types = (types_made(meta, self) if types is None else types) | (behind_object or {})
+        schema = PandasSchema.of_example(meta, types)
+        schema.levels |= levels_made(meta.index, self, wide_types or {})
         is_told = build is _abi.dk_map_numbered_partitions or build is _abi.dk_map_with_pushdown
         slots = tuple(map(_tasks.Slot, range(1 + len(given) + is_told)))
         is_users_call = bool(guess and guess.warns)
@@ -203,31 +214,23 @@ class PartitionCalls(RowsBase):
             completing = Completing(call, guess, meta.iloc[:2], functools.partial(with_first_values, meta.iloc[:2]), build)
             call = _tasks.Call(completing, slots, {}, True)
         if guess:
-            checked = Checked(call, guess, meta, types, build is not _abi.dk_map_rows, labels is None, widened)
+            by_label = {_labels.plain(key): of for key, of in types.items() if _carried.is_carried(of)}
+            checked = Checked(call, guess, meta, by_label, build is not _abi.dk_map_rows, not schema.levels, widened)
             call = _tasks.Call(checked, slots, {}, True)
-        if carried or labels is not None:
-            call = _tasks.Call(Plain(call, carried, declared, labels), slots, {}, True)
+        if (stored := schema.to_encode()).columns or stored.levels:
+            call = _tasks.Call(Encoding(call, stored), slots, {}, True)
             if _logical.name_of(self._index_type):  # also for functions that only pass the index on
-                call.received = {0: Restored({}, {0: self._index_type})}
+                call.received = {0: PandasSchema({}, {0: self._index_type})}
         if guess:
             guess.check = id(call)
-        table = _arrow.table(plain(meta, types, declared))
+        table = _arrow.table(stored.encode(meta))
         values = (_abi.dk_value * (len(given) + 1))(*(_abi.dk_lazy(one._frame) for one in given), _values.object_value(call))
         try:
             made = build(source._frame, name, values, len(values), table)
         finally:
             _abi.dk_table_unref(table)
-        rows = with_types(new_frame(made) if isinstance(meta, pd.DataFrame) else new_series(made), types)
-        rows = _axes.with_columns_like(rows, meta.columns) if meta.ndim == 2 else rows
-        rows = with_marks_of(rows, self, marks_times)
+        if build is _abi.dk_map_rows:  # the index keeps its types
+            schema.levels = {}
+        rows = with_marks_of(schema.typed(new_frame(made) if meta.ndim == 2 else new_series(made)), self, marks_times)
         tell_of_strings(self, made=None if is_users_call else rows)
-        if build is _abi.dk_map_rows:
-            return rows
-        rows = rows if labels is None else with_type_of_labels(rows, labels)
-        return with_index_mark_of(rows, self) if marks_times else rows
-
-    def _types_made(self, meta):
-        """The types that tables do not have, of what a function makes of these rows."""
-        own = self._types()
-        types = {name: carried_type(of, own) for name, of in types_of(meta).items()}
-        return types | wide_types_made(meta, self._names(), own) | uuid_types_made(meta, own)
+        return with_index_mark_of(rows, self) if marks_times and build is not _abi.dk_map_rows else rows

@@ -18,11 +18,11 @@ from ..._binding._ignored import warn_of_unused
 from ..._binding._warnings import Told, advise
 from ..._conversion import _arrow
 from ..._conversion._native_value import NativeValue
+from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import name_list
 from .._expression._collections import Collection
 from .._expression._kinds import new_collection
 from .._functions._gather import with_all_rows
-from .._types._carried_labels import plain_labels
 from ._loc import Loc
 from ._memory_usage import bytes_per_partition
 

@@ -9,9 +9,10 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _axes
+from ..._conversion._retyping import with_levels_like
 from .._calls._native import size_of
 from .._expression._collections import Collection
-from .._expression._index_levels import levels_of, with_levels_like
+from .._expression._index_levels import levels_of
 from .._expression._kinds import new_collection, new_scalar
 from .._functions._dispatch import on_partitions
 from .._support._in_place import in_place

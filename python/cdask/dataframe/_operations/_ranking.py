@@ -7,12 +7,12 @@ from typing import Any
 
 from ... import _abi
 from ..._conversion import _axes, _labels
+from ..._conversion._dtypes import is_nullable
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._arguments import label_list
 from .._calls._same_rows import side_by_side
 from .._expression._collections import Collection
 from .._functions._numbered import numbers_of
-from .._types._nullable import is_nullable
 from ._distinct import checked, kept
 from ._ordered import as_ranks
 from ._reductions import is_of_rows, of_rows

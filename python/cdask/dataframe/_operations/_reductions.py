@@ -11,6 +11,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _axes, _carried, _logical
+from ..._conversion._dtypes import is_nullable
 from ..._support import _advice
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
 from ..._support._pandas_versions import holds_strings
@@ -22,10 +23,10 @@ from .._functions._dispatch import dispatch, on_partitions
 from .._functions._rowwise import rowwise
 from .._functions._gather import gathered
 from .._functions._checked_method import CheckedMethod
+from .._functions._rowwise import rowwise
 from .._support._documents import documented
 from .._support._typed import type_with_na
 from .._types._categories import as_values, is_ordered
-from .._types._nullable import is_nullable
 from ._concat import concat
 from ._logical_methods import with_common_scale
 from ._ordered import as_ranks, extreme

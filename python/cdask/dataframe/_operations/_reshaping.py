@@ -9,13 +9,13 @@ import pandas as pd
 
 from ..._binding._ignored import warn_of_unused
 from ..._conversion import _axes, _carried, _labels
+from ..._conversion._retyping import with_categories
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._expression._collections import Collection
 from .._functions._mapped import with_divisions_of
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from .._support._typed import with_columns
-from .._types._categories import with_categories
 from ._melt import melted
 from ._nested_columns import exploded_rows, is_exploded_natively
 from ._pivot import pivot, pivot_table, values_of

@@ -13,6 +13,7 @@ from ... import _abi, _compute
 from ..._binding._ignored import warn_of_unused, without_ignored
 from ..._conversion import _arrow, _carried, _labels
 from ..._conversion._native_value import NativeValue
+from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import label_list, refuse
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
@@ -20,7 +21,6 @@ from .._expression._index_levels import indexed_by, level_called, level_position
 from .._expression._kinds import SeriesBase, new_frame
 from .._functions._numbered import placed, placed_like
 from .._support._in_place import in_place
-from .._types._carried_labels import plain_labels
 from .._types._level_categories import categories_of_levels, with_listed_categories
 from ._concat import concat
 from ._object_keys import has_objects, sort_key

@@ -13,7 +13,6 @@ from ..._support._pandas_versions import holds_strings
 from .._expression._kinds import new_series
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
-from .._types._arrow_backed import kinds_of
 from .._types._categories import dtype_of
 from ._by_pandas import row_method
 from ._lists import Cutting, lists
@@ -41,7 +40,7 @@ class Texts(Cutting):
             isinstance(series.dtype, pd.CategoricalDtype) and has_string_categories(series))
         if not has_texts:
             raise AttributeError("Can only use .str accessor with string values!")
-        self._series = series.astype("string") if has_nullable_categories(kinds_of(series)[0]) else series
+        self._series = series.astype("string") if has_nullable_categories(series._kinds()[0]) else series
 
     def __getattr__(self, name: str) -> Any:
         why = {"use a column of bytes, or compute() and continue with pandas": "decode"}

@@ -14,43 +14,18 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi
-from ..._conversion import _arrow, _carried, _logical
+from ..._conversion import _arrow, _logical
+from ..._conversion._axes import kinds_of_levels, level_strings
+from ..._conversion._dtypes import backed_dtype, has_backed_form, has_mark, is_arrow_time
+from ..._conversion._retyping import marked, with_columns, with_levels
 from ..._conversion._type_info import has_arrow_mark, info, is_masked, unmarked
 from ..._support._pandas_versions import is_str
-from .._expression._index_levels import levels_of, with_levels_like
 from .._support._typed import type_with_na
-
-
-def kinds_of(rows: Any) -> list[int]:
-    return rows._kinds()  # type: ignore[no-any-return]
-
-
-def is_logical(kind: int) -> bool:
-    """Whether it is a logical type that can have the mark. That of decimals and nested values shows in their dtype."""
-    return info(kind).id in (_abi.DK_ID_TIME_OF_DAY, _abi.DK_ID_WIDE_TIME, _abi.DK_ID_BYTES)
-
-
-def has_backed_form(kind: int) -> bool:
-    return info(kind).id in (_abi.DK_ID_TIMESTAMP, _abi.DK_ID_DURATION, _abi.DK_ID_DATE) or is_logical(kind)
-
-
-def is_arrow_time(dtype: Any) -> bool:
-    """Of those that are not wide."""
-    return isinstance(dtype, pd.ArrowDtype) and not isinstance(dtype, _logical.Backed) and any(
-        is_one(dtype.pyarrow_dtype) for is_one in (pa.types.is_timestamp, pa.types.is_duration, pa.types.is_date))
 
 
 def dtype_of_name(dtype: Any) -> Any:
     """The dtype for the name of an Arrow-backed one; anything else as it is."""
     return pd.api.types.pandas_dtype(dtype) if isinstance(dtype, str) and dtype.endswith("[pyarrow]") else dtype
-
-
-def has_mark(dtype: Any) -> bool:
-    """Whether columns of this dtype of pandas get a mark."""
-    if isinstance(dtype, pd.CategoricalDtype):
-        values = getattr(dtype.categories, "dtype", None)
-        return getattr(values, "na_value", None) is pd.NA and pd.api.types.is_string_dtype(values)
-    return is_arrow_time(dtype) or isinstance(dtype, pd.ArrowDtype) and dtype.pyarrow_dtype in _arrow.NULLABLE_OF_ARROW
 
 
 def gets_mark(source: Any, wanted: Any) -> bool:
@@ -67,17 +42,6 @@ def without_mark(dtype: Any) -> Any:
     return pd.DatetimeTZDtype(of.unit, of.tz) if getattr(of, "tz", None) else dtype.numpy_dtype
 
 
-def backed_dtype(kind: int) -> pd.ArrowDtype | None:
-    """The dtype in which users get a marked column, unless that is a nullable one. None: it is another type."""
-    if not has_arrow_mark(kind) or not has_backed_form(kind):
-        return None
-    plain = _arrow.dtype(kind)
-    if is_logical(kind):
-        of = pa.time64("us") if _carried.is_times(plain) else _logical.arrow_type(plain)
-        return _logical.Backed(pa.binary() if of == pa.large_binary() else of)
-    return pd.ArrowDtype(pa.date32() if _arrow.is_dates(plain) else pa.array(pd.Series(dtype=plain)).type)
-
-
 def arrow_dtype(kind: int) -> pd.ArrowDtype | None:
     """The dtype that any marked column has had in pandas."""
     if has_arrow_mark(kind) and is_masked(kind):
@@ -85,21 +49,10 @@ def arrow_dtype(kind: int) -> pd.ArrowDtype | None:
     return _logical.as_in_pandas(backed_dtype(kind))  # type: ignore[no-any-return]
 
 
-def as_backed(column: Any, dtype: pd.ArrowDtype) -> Any:
-    """A Series or Index of plain times as an Arrow-backed one."""
-    values = pd.array(pa.array(column, from_pandas=True).cast(dtype.pyarrow_dtype), dtype)
-    return (pd.Series(values, column.index) if isinstance(column, pd.Series) else pd.Index(values)).rename(column.name)
-
-
-def marked(column: Any) -> Any:
-    """A lazy column with the mark that its type can have, if any."""
-    kind = kinds_of(column)[0]
-    return column if kind == info(kind).marked else column._like(_abi.dk_astype(column._frame, info(kind).marked))
-
-
 def with_marks(rows: Any, names: list[Any]) -> Any:
     """A dataframe with marks on these columns."""
-    return rows._assigned({name: marked(rows[name]) for name in names}) if names else rows
+    wanted, kinds = set(names), rows._kinds()
+    return with_columns(rows, {i: info(kinds[i]).marked for i, name in enumerate(rows._names()) if name in wanted})
 
 
 def with_marks_of(made: Any, source: Any, of_times: bool = True) -> Any:
@@ -108,26 +61,38 @@ def with_marks_of(made: Any, source: Any, of_times: bool = True) -> Any:
     def family(kind: int) -> int:
         return _abi.DK_TIMESTAMP if has_backed_form(kind) else _abi.dk_type_base(kind)
 
-    own = {i: family(kind) for i, kind in enumerate(kinds_of(source))
+    own = {i: family(kind) for i, kind in enumerate(source._kinds())
            if kind != unmarked(kind) and (of_times or not has_backed_form(kind))}
     if not own:
         return made
     if made.ndim == 1:
-        return marked(made) if family(kinds_of(made)[0]) in own.values() else made
+        return marked(made) if family(made._kinds()[0]) in own.values() else made
     names = source._names()
     by_name = {names[i]: kind for i, kind in own.items()}
-    return with_marks(made, [name for name, kind in zip(made._names(), kinds_of(made)) if by_name.get(name) == family(kind)])
+    return with_marks(made, [name for name, kind in zip(made._names(), made._kinds()) if by_name.get(name) == family(kind)])
 
 
-def with_level_kinds(rows: Any, kinds: dict[int, int]) -> Any:
-    """The same rows, where the levels at these positions of the MultiIndex have other marks."""
-    return with_levels_like(rows, [level._like(_abi.dk_astype(level._frame, kinds[i])) if i in kinds else level
-                                   for i, level in enumerate(levels_of(rows))])
+def with_index_mark_of(made: Any, source: Any) -> Any:
+    """The same for the levels of the index, in which dates are timestamps."""
+    kinds = kinds_of_levels(source._frame)
+    if not any(map(backed_dtype, kinds)):
+        return made
+    backed = {(name, plain) for name, kind in zip(level_strings(source._frame), kinds) if backed_dtype(kind)
+              for plain in (unmarked(kind), _abi.DK_TIMESTAMP if unmarked(kind) == _arrow.DATE else None)}
+    levels = zip(level_strings(made._frame), kinds_of_levels(made._frame))
+    return with_levels(made, {i: info(kind).marked for i, (name, kind) in enumerate(levels) if (name, kind) in backed})
+
+
+def with_plain_times(rows: Any) -> Any:
+    """Lazy rows for a writer of pandas that does not take Arrow-backed times, or formats them differently."""
+    columns, levels = ({i: unmarked(kind) for i, kind in enumerate(kinds) if backed_dtype(kind)}
+                       for kinds in (rows._kinds(), kinds_of_levels(rows._frame)))
+    return with_levels(with_columns(rows, columns), levels)
 
 
 def arrow_times(rows: Any) -> list[int]:
     """The positions of the columns that are Arrow-backed times, binary or UUIDs."""
-    return [i for i, kind in enumerate(kinds_of(rows)) if has_arrow_mark(kind) and has_backed_form(kind)]
+    return [i for i, kind in enumerate(rows._kinds()) if has_arrow_mark(kind) and has_backed_form(kind)]
 
 
 def with_missing_of(made: Any, times: Any) -> Any:
@@ -187,7 +152,7 @@ def among_arrow_values(otherwise: Callable) -> Callable:
     def isin(rows: Any, values: Any = None, **kwargs: Any) -> Any:
         is_list = pd.api.types.is_list_like(values) and not hasattr(values, "npartitions") and (
             not hasattr(values, "keys") or isinstance(values, pd.Series) and rows.ndim == 1)
-        if not any(has_arrow_mark(kind) for kind in kinds_of(rows)) or not is_list or not hasattr(values, "__len__"):
+        if not any(has_arrow_mark(kind) for kind in rows._kinds()) or not is_list or not hasattr(values, "__len__"):
             return otherwise(rows, values, **kwargs)
         known = [value for value in values if pd.isna(value) is not True]
         parses = any(has_instants(rows._types()[i]) for i in arrow_times(rows)) and any(isinstance(one, str) for one in known)

@@ -9,21 +9,12 @@ import pandas as pd
 from ... import _abi
 from ..._conversion import _arrow
 from ..._conversion._dtypes import has_mixed_categories, knows_categories, lists_categories
+from ..._conversion._retyping import with_categories
 from ..._conversion._type_info import has_nullable_categories
 from ..._conversion._words import OF_OBJECTS
 from ..._support._pandas_versions import STR, is_str
-from ._arrow_backed import kinds_of
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
-
-
-def with_categories(column: Any, dtype: pd.CategoricalDtype, how: int = _abi.DK_CATEGORIES_PRESENT) -> Any:
-    """A lazy categorical column whose type has the categories of `dtype`."""
-    table = _arrow.table(pd.Series(pd.Categorical.from_codes([], dtype=dtype)))
-    try:
-        return column._like(_abi.dk_with_categories(column._frame, table, how))
-    finally:
-        _abi.dk_table_unref(table)
 
 
 def in_order_like(aggregate: Any, column: Any) -> Any:
@@ -33,7 +24,7 @@ def in_order_like(aggregate: Any, column: Any) -> Any:
     aggregate = aggregate.astype("category")
     if not knows_categories(column.dtype):
         aggregate = with_categories(aggregate, dtype_of(column), _abi.DK_CATEGORIES_RECODED)
-    return aggregate._like(_abi.dk_astype(aggregate._frame, kinds_of(column)[0]))
+    return aggregate._like(_abi.dk_astype(aggregate._frame, column._kinds()[0]))
 
 
 def first_dtype(column: Any, npartitions: int = 1) -> pd.CategoricalDtype:
@@ -87,7 +78,7 @@ def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
     categories = dtype_of(column).categories
     of = _arrow.DATES if categories.inferred_type == "date" else categories.dtype
-    if has_nullable_categories(kinds_of(column)[0]):
+    if has_nullable_categories(column._kinds()[0]):
         return column.astype("string")
     return column.astype(of if of.kind in "biufmM" or _arrow.is_dates(of) else STR)
 

@@ -7,9 +7,10 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion._dtypes import knows_categories, lists_categories
-from .._expression._index_levels import levels_of, with_levels_like
+from ..._conversion._retyping import with_categories, with_levels_like
+from .._expression._index_levels import levels_of
 from .._expression._kinds import new_series
-from ._categories import dtype_of, with_categories
+from ._categories import dtype_of
 
 
 def categories_of_levels(rows: Any) -> dict[int, pd.CategoricalDtype]:

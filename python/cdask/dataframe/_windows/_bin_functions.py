@@ -10,11 +10,11 @@ import pandas as pd
 
 from ..._binding._warnings import advise
 from ..._conversion import _carried
+from ..._conversion._pandas_schema import as_for_user
 from ..._support._pandas_versions import resample_rule
 from .._functions._gather import gathered
 from .._functions._meta import as_described, first_rows
 from .._groups._grouped_rows import Called, without_dasks
-from .._types._nullable import as_for_user
 
 SAMPLE_ROWS = 100
 

@@ -237,7 +237,9 @@ static dk_frame set_index_checked(dk_frame frame, dk_frame labels,
         return frame;
     if (labels.expression->error)
         return labels;
-    if (frame.expression->shape != SHAPE_FRAME || labels.expression->shape != SHAPE_SERIES)
+    enum shape shape = frame.expression->shape;
+    bool is_possible = shape == SHAPE_FRAME || (shape == SHAPE_SERIES && options->no_sort);
+    if (!is_possible || labels.expression->shape != SHAPE_SERIES)
         return frame_fail(frame.dk, DK_EINVAL, "set_index: needs a frame and a series");
     if (options->npartitions < 0)
         return frame_fail(frame.dk, DK_EINVAL, "set_index: invalid number of partitions: %d",
