@@ -78,32 +78,6 @@ static void estimate_from_sample(const struct source *self, int32_t column,
 
 /* ---- divisions ---- */
 
-static bool in_order(const int64_t *rows, int64_t nrows)
-{
-    for (int64_t i = 0; i < nrows; i++) {
-        if (rows[i] != i)
-            return false;
-    }
-    return true;
-}
-
-/* Sorting puts missing labels last, where they would pass for sorted ones. */
-static dk_status is_sorted(const struct view *labels, struct memory *memory, bool *sorted,
-                           dk_error *err)
-{
-    *sorted = false;
-    if (view_count_missing(labels) > 0)
-        return DK_OK;
-    size_t nbytes = (size_t)labels->nrows * sizeof(int64_t);
-    int64_t *rows = memory_alloc(memory, nbytes);
-    if (!rows)
-        return error_nomem(err);
-    dk_status status = argsort(memory, labels, rows);
-    *sorted = status == DK_OK && in_order(rows, labels->nrows);
-    memory_free(memory, rows, nbytes);
-    return status == DK_OK ? DK_OK : error_nomem(err);
-}
-
 /* The first label of each partition and the last of all. */
 static dk_status find_bounds(const struct table_source *source, const struct column *labels,
                              dk_table **out, dk_error *err)
@@ -133,7 +107,9 @@ static dk_status find_divisions(const struct source *self, dk_table **out, dk_er
     if (!labels)
         return error_nomem(err);
     bool sorted = false;
-    dk_status status = is_sorted(&labels->view, source->table->memory, &sorted, err);
+    dk_status status = view_is_sorted(source->table->memory, &labels->view, &sorted);
+    if (status != DK_OK)
+        status = error_nomem(err);
     if (status == DK_OK && sorted && labels->view.nrows)
         status = find_bounds(source, labels, out, err);
     column_unref(labels);

@@ -13,6 +13,7 @@ from .. import _abi
 from .._binding._lifetime import Handle, Lazy
 from .._serializing import _pickling
 from . import _labels
+from ._type_info import is_categorical
 
 NAMES, DTYPE, FREQUENCY = _abi.DK_COLUMNS_NAMES, _abi.DK_COLUMNS_DTYPE, _abi.DK_INDEX_FREQUENCY
 
@@ -96,9 +97,10 @@ def index_levels(frame: Any) -> list[Lazy]:
 
 
 def kinds_of_levels(frame: Any) -> list[int]:
+    """Those of several levels lack their categories, whose type lives only as long as a series of the level."""
     if _abi.dk_frame_index_nlevels(frame) == 1:
         return [_abi.dk_frame_index_dtype(frame)]
-    return [level._kinds()[0] for level in index_levels(frame)]
+    return [_abi.DK_CATEGORY if is_categorical(kind := level._kinds()[0]) else kind for level in index_levels(frame)]
 
 
 def level_strings(frame: Any) -> list[bytes | None]:

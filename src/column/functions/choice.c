@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "column/kernels/elementwise/binary.h"
 #include "column/kernels/elementwise/choose.h"
+#include "column/types/common_type.h"
 
 static dk_status refuse(const struct function_use *use, const struct function_input *other,
                         dk_error *err)
@@ -45,7 +45,7 @@ static dk_type common_time(dk_type type, const struct function_input *other)
 {
     bool is_held =
         has_value(other) && *(const int64_t *)other->value->data % type_unit_ns(type) == 0;
-    return is_held ? type : type_of_times(type, other->type);
+    return is_held ? type : unite_types(type, other->type);
 }
 
 /* The type of a column in which `other` takes the place of some values; DK_TYPE_COUNT: none. */
@@ -60,7 +60,7 @@ static dk_type common_type(dk_type type, const struct function_input *other)
     if (!type_is_number(type) || !type_is_number(other->type))
         return DK_TYPE_COUNT;
     if (!other->value)
-        return binary_common(type, other->type);
+        return unite_types(type, other->type);
     if (type_is_float(type) || holds(type, other->value))
         return type;
     return type_is_float(other->type) ? DK_FLOAT64 : DK_TYPE_COUNT;

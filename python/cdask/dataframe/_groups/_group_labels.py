@@ -21,7 +21,7 @@ from .._functions._rowwise import rowwise
 from .._operations._group_keys import grouped
 from .._support._typed import type_with_na
 from .._types._categories import in_order_like
-from .._types._level_categories import remember
+from .._types._level_categories import remember, with_known_index
 
 # What an aggregate is of a category without rows; others are missing.
 OF_NOTHING = {"sum": 0, "count": 0, "size": 0, "nunique": 0, "prod": 1}
@@ -106,7 +106,7 @@ class Labelled:
             data = data.sort_index(kind="stable")
         else:
             data = data.iloc[np.argsort(others[-1].to_numpy(), kind="stable")]
-        data = data.set_axis(pd.Index(self.columns, tupleize_cols=False), axis=1)
+        data = data.set_axis(_labels.columns_of(self.columns), axis=1)
         if not self.is_observed:
             data = self.with_all(data[~data.index.duplicated()], others[len(self.places):])  # of made-up rows some may be equal
         if not self.as_index:
@@ -193,6 +193,8 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
     if not function.is_observed:
         types = dict(zip(names, (column.dtype for column in columns)))
         result = with_new_gaps(result.astype(types if isinstance(result, FrameBase) else columns[0].dtype))
+    if len(groups._keys) == 1 and function.as_index:
+        return with_known_index(result, groups._keys[0])
     return remember(result, groups._keys if groups._options.get("as_index", True) else [])
 
 

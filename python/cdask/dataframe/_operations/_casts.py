@@ -206,9 +206,12 @@ class Casting(RowsBase):
                 return self._cast(dtype).fillna(missing_as_string(self.dtype))
             made = dispatch(lambda: self._cast(dtype), lambda: rowwise(cast_by_pandas, self, dtype))
             return with_marks_of(made, self) if dtype == "category" else made
-        known = set(self._names())
-        return self._assigned({_labels.meant(name, known): self[name].astype(of, wide_times=wide_times)
-                               for name, of in dtype.items()})
+        names, known, types = self._names(), set(self._names()), {}
+        if isinstance(dtype, pd.Series) and list(dtype.index) == list(map(_labels.plain, names)):
+            dtype = dict(zip(names, dtype))
+        for label, of in dtype.items():
+            types |= dict.fromkeys(label not in known and _labels.called(label, names) or [_labels.meant(label, known)], of)
+        return self._assigned({name: self[name].astype(of, wide_times=wide_times) for name, of in types.items()})
 
     def _cast(self, dtype):
         if not isinstance(self, SeriesBase):

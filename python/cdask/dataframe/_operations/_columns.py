@@ -71,7 +71,7 @@ def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
 
 def names_arrow_type(dtypes: Any) -> bool:
     listed = dtypes if pd.api.types.is_list_like(dtypes) else [dtypes]
-    return any(isinstance(dtype_of_name(one), pd.ArrowDtype) for one in listed)
+    return any(one is pd.ArrowDtype or isinstance(dtype_of_name(one), pd.ArrowDtype) for one in listed)
 
 
 def with_own_strings(dtypes: Any) -> Any:
@@ -213,12 +213,14 @@ class Columns(Collection):
         DataFrame
         """
         rows: Any = self
-        example = rows._example()
+        include, exclude = (list(one) if pd.api.types.is_iterator(one) else one for one in (include, exclude))
+        names = rows._names()
+        example = rows._example().set_axis(range(len(names)), axis=1)
         if names_arrow_type(include) or names_arrow_type(exclude):  # which `dtypes` does not show
             for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):
                 if dtype is not None:
                     example.isetitem(i, pd.array([None] * len(example), dtype))
-        return rows[list(example.select_dtypes(with_own_strings(include), with_own_strings(exclude)).columns)]
+        return rows[[names[i] for i in example.select_dtypes(with_own_strings(include), with_own_strings(exclude))]]
 
     def filter(self, items: Any = None, like: str | None = None, regex: str | None = None, axis: Any = None) -> Any:
         """Selects columns by name, substring or regular expression.

@@ -212,7 +212,8 @@ def have_other_levels(frames: list[Any]) -> bool:
     counts = {_abi.dk_frame_index_nlevels(one._frame) for one in frames}
     if counts == {1} or len(counts) > 1:
         return False
-    return len({tuple((level.name, *level._kinds()) for level in levels_of(one)) for one in frames}) > 1
+    levels = list(map(levels_of, frames))  # all are held, or other categories could get the number of a type
+    return len({tuple((level.name, *level._kinds()) for level in own) for own in levels}) > 1
 
 
 def by_levels_as_columns(frames: list[Any], join: str) -> Any:

@@ -15,6 +15,7 @@ from .._expression._collections import Collection
 from .._expression._kinds import new_series
 from .._functions._gather import with_all_rows
 from .._support._in_place import in_place
+from .._types._level_categories import with_known_index
 from ._object_keys import as_key
 from ._reshaping import cut
 from ._row_counts import RowCounts, partitioned_counts
@@ -204,7 +205,7 @@ class DistinctValues(Collection):
         made = new_series(_abi.dk_value_counts(rows._frame, options))
         if not has_categories:
             return made.astype("Float64" if normalize else "Int64") if is_nullable(rows.dtype) else made
-        return with_all_rows(with_unused, made, is_sorted, bool(ascending))
+        return with_known_index(with_all_rows(with_unused, made, is_sorted, bool(ascending)), rows)
 
     def mode(self, dropna: bool = True, split_every: Any = None) -> Any:
         """Returns the most frequent values.

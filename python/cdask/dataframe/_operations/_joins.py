@@ -444,6 +444,9 @@ def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None
     for word, both, parts in (("on", on, (left_on, right_on)), ("by", by, (left_by, right_by))):
         if both is not None and any(part is not None for part in parts):
             raise MergeError(f'Can only pass argument "{word}" OR "left_{word}" and "right_{word}", not a combination of both.')
+    key = _labels.listed(left_on if on is None and left_on == right_on else on)
+    if levels_among(ours, key) and levels_among(theirs, key):  # the rows are numbered anew, which would lose the key
+        ours, theirs = (with_levels_as_columns(rows, key, key) for rows in (ours, theirs))
     options = _abi.dk_merge_asof_options(
         **{what: one.names[0] if one.count else None for what, one in chosen.items()}, left_index=left_index,
         right_index=right_index, by=keys("by", by), left_by=keys("left_by", left_by), right_by=keys("right_by", right_by),

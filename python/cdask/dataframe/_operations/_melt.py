@@ -8,7 +8,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _axes
+from ..._conversion import _axes, _labels
 from .._calls._arguments import name_list
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import side_by_side
@@ -41,8 +41,11 @@ def melted(frame: Any, kept: list[Any], stacked: list[Any], var_name: Any, value
     whole = {name: label for name, label in zip(frame._names(), frame.columns, strict=True)
              if nlevels > 1 and not isinstance(name, tuple)}
     kept, stacked = ([whole.get(name, name) for name in names] for names in (kept, stacked))
-    like = frame._example().melt(id_vars=kept, value_vars=stacked, var_name=var_name, value_name=value_name)
+    like = frame._example().melt(id_vars=kept, value_vars=list(map(_labels.plain, stacked)), var_name=var_name,
+                                 value_name=value_name)
     stacked = list(dict.fromkeys(name for name in stacked if name not in kept))
+    if shared := _labels.shared(frame._names()):
+        stacked = [one for name in stacked for one in (_labels.called(name, frame._names()) if name in shared else [name])]
     if not stacked:
         return from_pandas(like.iloc[:0])
     are_strings = nlevels == 1 and all(type(name) is str and name.isprintable() for name in stacked)
@@ -53,7 +56,7 @@ def melted(frame: Any, kept: list[Any], stacked: list[Any], var_name: Any, value
     made = type(wide)(_abi.dk_melt(wide._frame, ctypes.byref(_abi.dk_melt_options(id_vars=name_list(ids)))))
     variables = [made["variable"]]
     if not are_strings:
-        levels = [stacked] if nlevels == 1 else list(zip(*stacked, strict=True))
+        levels = [list(map(_labels.plain, stacked))] if nlevels == 1 else list(zip(*stacked, strict=True))
         typed = [pd.Series(level, dtype=of) for level, of in zip(levels, like.dtypes.iloc[len(kept):-1], strict=False)]
         variables = [rowwise(functools.partial(labels_at, labels=labels), made["variable"], meta=labels) for labels in typed]
     made = side_by_side([*(made[name] for name in ids), *variables, made["value"]], list(like.columns))

@@ -7,7 +7,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion._dtypes import knows_categories, lists_categories
-from ..._conversion._retyping import with_categories, with_levels_like
+from ..._conversion._retyping import with_categories, with_levels, with_levels_like
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_series
 from ._categories import dtype_of
@@ -25,6 +25,11 @@ def with_listed_categories(key: Any) -> Any:
         return key
     source = new_series(_abi.dk_category_source(key._frame))  # whose only partition has them without any join
     return with_categories(key, dtype_of(source if source.npartitions == 1 else key), _abi.DK_CATEGORIES_DECLARED)
+
+
+def with_known_index(made: Any, key: Any) -> Any:
+    """`made`, whose only level has the values of `key`, with its categories if these are known."""
+    return with_levels(made, {0: key._kinds()[0]}) if knows_categories(key.dtype) else made
 
 
 def remember(made: Any, keys: list[Any]) -> Any:

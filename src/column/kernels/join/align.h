@@ -8,6 +8,8 @@
  * sort on normalised 8-byte keys, comparison for text; already sorted input is noticed in one pass.
  */
 dk_status argsort(struct memory *memory, const struct view *view, int64_t *rows) DK_NODISCARD;
+/* Whether no value is missing, and argsort() would move none. */
+dk_status view_is_sorted(struct memory *memory, const struct view *view, bool *out) DK_NODISCARD;
 
 /* The same of `nruns` runs of rows that are sorted already, the first of which are starts[i];
  * starts has one more. */

@@ -84,3 +84,18 @@ dk_status argsort(struct memory *memory, const struct view *view, int64_t *rows)
     memory_free(memory, keys, keys_nbytes);
     return status;
 }
+
+dk_status view_is_sorted(struct memory *memory, const struct view *view, bool *out)
+{
+    *out = view_ascends(view) && !view_count_missing(view);
+    if (*out || view_count_missing(view))
+        return DK_OK;
+    size_t nbytes = (size_t)view->nrows * sizeof(int64_t);
+    int64_t *rows = memory_alloc(memory, nbytes);
+    dk_status status = rows ? argsort(memory, view, rows) : DK_ENOMEM;
+    *out = status == DK_OK;
+    for (int64_t i = 0; *out && i < view->nrows; i++)
+        *out = rows[i] == i;
+    memory_free(memory, rows, nbytes);
+    return status;
+}

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/date32.h"
@@ -77,7 +78,8 @@ static enum join_labels choose_labels(const struct merge *merge, const dk_merge_
     const struct rowset *right = merge->sides[1].expression->rows;
     bool are_both = merge->keys[0].numbers[0] < 0 && merge->keys[0].numbers[1] < 0;
     *rows = (struct rowset){.index_type = DK_INT64};
-    if (!are_both && !options->left_index && !options->right_index)
+    bool is_one_index = are_both && label_equal(left->index_fields.name, right->index_fields.name);
+    if (!is_one_index && !options->left_index && !options->right_index)
         return LABELS_NUMBERS;
     if (!are_both) {
         const struct rowset *labelled = options->right_index ? left : right;

@@ -5,6 +5,7 @@
 
 #include <cdask/partitions.h>
 
+#include "column/kernels/join/align.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "column/nullable.h"
 #include "column/table.h"
@@ -153,7 +154,10 @@ static dk_frame with_divisions(dk_frame frame, dk_table *divisions, bool checks)
     if (labels->type != type_plain(expression->rows->index_type))
         return frame_fail(frame.dk, DK_ETYPE, "divisions: they are %s, and the index is %s",
                           dk_type_name(labels->type), dk_type_name(expression->rows->index_type));
-    if (view_count_missing(labels) || !view_ascends(labels))
+    bool is_sorted = false;
+    if (view_is_sorted(frame.dk->memory, labels, &is_sorted) != DK_OK)
+        return frame_nomem(frame.dk);
+    if (!is_sorted)
         return frame_fail(frame.dk, DK_EINVAL, "divisions must be in ascending order");
     return checks ? check_divisions(frame, divisions) : divided(frame, divisions);
 }

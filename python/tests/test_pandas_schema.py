@@ -1,0 +1,65 @@
+"""Columns and index levels keep their own types between pandas and the library."""
+import datetime
+import pickle
+from decimal import Decimal
+
+import pandas as pd
+import pytest
+
+import cdask.dataframe as dd
+
+CATEGORIES = pd.Categorical(list("aabb"), list("bza"))
+VALUES = [[1.0, 2.0, 3.0, 4.0], [1, 2, 3, 4], pd.period_range("2000", periods=4), CATEGORIES, [[1], [2], [], [3]],
+          [datetime.date(2000, 1, i) for i in range(1, 5)], list(map(Decimal, "1234")), pd.array([1, None, 3, 4]), [5, 6, 7, 8]]
+SHARED = pd.DataFrame(dict(enumerate(VALUES))).set_axis(list("aabbbbbbk"), axis=1)
+OF_SHARED = {
+    "itself": lambda df: df,
+    "pickle": lambda df: pickle.loads(pickle.dumps(df)),
+    "function": lambda df: df.map_partitions(lambda part: part, meta=SHARED) if hasattr(df, "npartitions") else df,
+    "astype": lambda df: df.astype({"a": "float32"}),
+    "astype of each": lambda df: df["a"].astype(pd.Series(["int8", "float32"], ["a", "a"])),
+    "melt": lambda df: df.melt("k", ["a"]),
+    "melt of all": lambda df: df[["a", "k"]].melt("k"),
+    "select_dtypes": lambda df: df.select_dtypes(iter(["float64", "category"])),
+}
+
+
+@pytest.mark.parametrize("name", OF_SHARED)
+def test_equally_named_columns_have_their_own_types(name):
+    pd.testing.assert_frame_equal(OF_SHARED[name](dd.from_pandas(SHARED, 2)).compute(), OF_SHARED[name](SHARED))
+
+
+@pytest.mark.parametrize("index", [pd.CategoricalIndex(CATEGORIES), VALUES[2], pd.Index([1, 2, 3, 4], dtype="Int8")])
+def test_an_index_keeps_its_dtype_and_divisions(index):
+    rows = pd.Series(range(4), index)
+    lazy = dd.from_pandas(rows, 2, sort=False)
+    assert lazy.index.dtype == index.dtype
+    assert lazy.divisions == (index[0], index[2], index[3])
+    pd.testing.assert_series_equal(lazy.compute(), rows)
+    pd.testing.assert_series_equal(pickle.loads(pickle.dumps(lazy)).compute(), rows)
+
+
+@pytest.mark.parametrize("make", [lambda df: df.groupby("c", observed=True).k.sum(), lambda df: df.c.value_counts()])
+def test_groups_know_their_categories(make):
+    rows = pd.DataFrame({"c": CATEGORIES, "k": range(4)})
+    lazy = make(dd.from_pandas(rows, 2))
+    assert list(lazy.index.dtype.categories) == list("bza")
+    pd.testing.assert_series_equal(lazy.compute(), make(rows))
+
+
+def test_select_dtypes_finds_all_arrow_backed_columns():
+    rows = pd.DataFrame({"arrow": pd.array([1], "int64[pyarrow]"), "masked": pd.array([1]), "plain": [1]})
+    assert list(dd.from_pandas(rows).select_dtypes(pd.ArrowDtype).columns) == list(rows.select_dtypes(pd.ArrowDtype))
+
+
+@pytest.mark.parametrize("join, name", [("merge", "other"), ("merge", "key"), ("merge_asof", "key")])
+def test_joins_on_the_names_of_indexes(join, name):
+    sides = pd.DataFrame({"x": [1, 2]}, pd.Index([5, 6], name="key")), pd.DataFrame({"y": [3, 4]}, pd.Index([5, 6], name=name))
+    found = getattr(dd, join)(*map(dd.from_pandas, sides), left_on="key", right_on=name).compute()
+    pd.testing.assert_frame_equal(found, getattr(pd, join)(*sides, left_on="key", right_on=name))
+
+
+def test_levels_with_different_categories_are_concatenated():
+    parts = [pd.Series([1, 2], pd.MultiIndex.from_arrays([pd.Categorical(values), [0, 1]])) for values in (["a", "b"], [7, 8])]
+    found = dd.concat(list(map(dd.from_pandas, parts))).compute()
+    assert list(found.items()) == list(pd.concat(parts).items())
