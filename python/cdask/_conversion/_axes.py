@@ -47,7 +47,7 @@ def with_names(lazy: Any, names: Any) -> Any:
 def with_columns_like(lazy: Any, columns: pd.Index) -> Any:
     """`lazy`, whose labels are those of `columns`, with their names and their dtype."""
     is_inferred = columns.nlevels > 1 or columns.inferred_type in ("string", "empty") or not len(columns) or (
-        (inferred := _labels.columns_of(list(columns))).nlevels == 1 and inferred.dtype == columns.dtype)
+        (inferred := _labels.columns_of(lazy._names())).nlevels == 1 and inferred.dtype == columns.dtype)
     return with_property(with_names(lazy, columns.names), DTYPE, None if is_inferred else columns.dtype)
 
 
