@@ -63,3 +63,23 @@ def test_levels_with_different_categories_are_concatenated():
     parts = [pd.Series([1, 2], pd.MultiIndex.from_arrays([pd.Categorical(values), [0, 1]])) for values in (["a", "b"], [7, 8])]
     found = dd.concat(list(map(dd.from_pandas, parts))).compute()
     assert list(found.items()) == list(pd.concat(parts).items())
+
+
+def test_a_function_gets_floats_beside_integers_of_the_same_name():
+    rows = SHARED["a"]
+    found = dd.from_pandas(rows, 2).map(str, meta=rows.map(str)).compute()
+    assert found.to_numpy().tolist() == rows.map(str).to_numpy().tolist()
+
+
+@pytest.mark.parametrize("values", [VALUES[2], pd.date_range("2000", periods=4, tz="UTC"), CATEGORIES, list("abcd")])
+def test_a_filtered_column_with_an_empty_partition_is_aligned(values):
+    def filled(df):
+        return df.assign(y=df.x[df.k > 1], z=df.x.where(df.k == 0).fillna(df.x[df.k > 1]))
+
+    rows = pd.DataFrame({"x": values, "k": range(4)})
+    pd.testing.assert_frame_equal(filled(dd.from_pandas(rows, 2)).compute(), filled(rows))
+
+
+def test_a_mask_is_aligned_on_a_categorical_index():
+    rows = pd.Series([1, 5], pd.CategoricalIndex(pd.cut([1, 5], 2)))
+    pd.testing.assert_series_equal(dd.from_pandas(rows)[dd.from_pandas(rows > 4)].compute(), rows[rows > 4])

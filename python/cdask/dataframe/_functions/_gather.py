@@ -10,9 +10,9 @@ import pandas as pd
 from ... import _abi
 from ..._binding._warnings import advise
 from ..._conversion import _arrow
+from ..._conversion._pandas_schema import PandasSchema
 from ...delayed import delayed
 from .._support._mixed import Mixed
-from .._types._nullable import plain
 from ._meta import as_meta
 
 
@@ -40,7 +40,8 @@ def with_all_rows(function: Callable, rows: Any, *args: Any, **kwargs: Any) -> A
     whole = rows.repartition(npartitions=1)
     example = function(rows._example(), *args, **kwargs)
     try:
-        _abi.dk_table_unref(_arrow.table(plain(as_meta(example), {})))
+        meta = as_meta(example)
+        _abi.dk_table_unref(_arrow.table(PandasSchema.of_example(meta, {}).encode(meta)))
     except TypeError:
         made = delayed(function)(whole, *args, **kwargs)
         return Mixed(made, example) if isinstance(example, (pd.DataFrame, pd.Series)) else made

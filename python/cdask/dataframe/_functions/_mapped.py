@@ -15,14 +15,13 @@ from ..._binding._ignored import DEFAULT_TRUE, IGNORED, warn_of_unused
 from ..._computing import _replay
 from ..._computing._portable import Portable
 from ..._conversion import _arrow
+from ..._conversion._pandas_schema import as_for_user, plain_labels
 from ..._on_dask._dask_protocol import is_dask_collection
 from ...delayed import Delayed, collect, delayed
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
 from .._support._typed import Typed
-from .._types._carried_labels import plain_labels
-from .._types._nullable import as_for_user
 from ._fitting import fitted
 from ._from_calls import from_delayed_calls
 from ._from_futures import are_on_cluster, from_futures, versions_behind

@@ -14,6 +14,8 @@ import pandas as pd
 from ... import _abi, _tasks
 from ..._computing import _replay
 from ..._conversion import _carried
+from ..._conversion._dtypes import backed_dtype
+from ..._conversion._pandas_schema import as_for_user, receiving, restored_by, restoring
 from ...delayed import collect
 from .._calls._gaps import for_function, with_new_gaps
 from .._calls._same_rows import beside, columns_of, is_beside, is_matched_by_position, labelled, share_partitions, side_by_side
@@ -22,9 +24,8 @@ from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, Serie
 from .._support._exact_results import ExactIntegers, by_column, with_exact_integers
 from .._support._light_rows import ByFields
 from .._support._typed import Typed
-from .._types._arrow_backed import WithArrowTimes, arrow_times, backed_dtype, with_marks_of, with_missing_of
+from .._types._arrow_backed import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
 from .._types._categories import with_real_categories
-from .._types._nullable import as_for_user, receiving, restored_by, restoring
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
 from ._lookups import REPEATED_INDEX, aligned_lookup, lookup_keys
@@ -249,7 +250,9 @@ class Matched:
             raise ValueError(REPEATED_INDEX)
         if self.is_mask and not labels.isin(column.index).all():
             raise ValueError(UNALIGNABLE)
-        return labels.map(column)
+        if column.empty and column.dtype.kind in "mMO":  # which map() would cast to floats
+            return column.set_axis(range(0)).reindex(range(len(labels))).set_axis(labels.index)
+        return (labels.astype(object) if labels.dtype == "category" else labels).map(column)  # or it maps the categories
 
 
 class MatchedByLookup(Matched):

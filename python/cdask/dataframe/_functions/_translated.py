@@ -10,6 +10,9 @@ import pandas as pd
 from ... import _abi, _compute, _tasks
 from ..._computing import _collections, _replay
 from ..._conversion import _arrow
+from ..._conversion._inference import type_of, types_of
+from ..._conversion._pandas_schema import PandasSchema, is_restored
+from ..._conversion._retyping import with_types
 from ..._support._pandas_versions import STR
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
@@ -18,7 +21,6 @@ from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
 from .._translation._translate import Translation
 from .._translation._values import Untranslatable, as_untranslatable, kind_of
-from .._types._nullable import Restored, is_restored, type_of, types_of, with_types
 from ._fitting import Fitted, numpy_dtype
 from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
@@ -53,7 +55,7 @@ class OfSomeRows:
 
     def __init__(self, call: _tasks.Call, rows: Any) -> None:
         self.call, self.names, self.is_series = call, rows._names(), rows.ndim == 1
-        self.restore = Restored({i: _arrow.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
+        self.restore = PandasSchema({i: _arrow.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
         self.index = example_index(rows._frame)  # for a correction of the guess
 
     def __call__(self, table: pd.DataFrame) -> Any:

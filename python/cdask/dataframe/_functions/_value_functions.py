@@ -9,7 +9,6 @@ import numpy as np
 import pandas as pd
 
 from ... import _tasks
-from ..._conversion import _labels
 from .._calls._native import as_declared
 from .._calls._same_rows import labelled
 from .._support._exact_results import EXACT_IN_FLOAT, with_exact_integers
@@ -123,9 +122,9 @@ def natively(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], dec
     return translated(translation, some, call, name, declared)
 
 
-def integers_of(rows: Any) -> list[str | None]:
-    """The names of the columns of whole numbers and of bools."""
-    return [_labels.plain(name) for name, of in zip(rows._names(), rows._types())
+def integers_of(rows: Any) -> list[int]:
+    """The positions of the columns of whole numbers and of bools."""
+    return [i for i, of in enumerate(rows._types())
             if of.kind in "biu" and not isinstance(of, pd.api.extensions.ExtensionDtype)]
 
 
@@ -133,7 +132,7 @@ class WithIntegers:
     """Calls a function that looks at single values. Whole numbers stay whole where others of their partition are missing, and
     a missing bool is None, which is false. Rows that `are_numeric` are floats then, as in pandas, unless that rounds."""
 
-    def __init__(self, function: Method, columns: list[str | None], are_numeric: bool) -> None:
+    def __init__(self, function: Method, columns: list[int], are_numeric: bool) -> None:
         self.are_numeric = are_numeric
         self.function, self.columns, self.__name__ = function, columns, function.__name__
         self.needs_all, self.keeps_rows = function.needs_all, function.keeps_rows
@@ -144,11 +143,11 @@ class WithIntegers:
     def prepared(self, thing: Any) -> Any:
         if isinstance(thing, pd.Series):
             return self.whole(thing)
-        if self.are_numeric and any(column.hasnans for name, column in thing.items() if name in self.columns):
+        if self.are_numeric and any(thing.iloc[:, i].hasnans for i in self.columns):
             floats = thing.astype("float64")
-            if not any((column.abs() >= EXACT_IN_FLOAT).any() for name, column in floats.items() if name in self.columns):
+            if not any((floats.iloc[:, i].abs() >= EXACT_IN_FLOAT).any() for i in self.columns):
                 return floats
-        whole = {i: self.whole(column) if name in self.columns else column for i, (name, column) in enumerate(thing.items())}
+        whole = {i: self.whole(column) if i in self.columns else column for i, (_, column) in enumerate(thing.items())}
         return pd.DataFrame(whole, thing.index).set_axis(thing.columns, axis=1)
 
     def whole(self, column: pd.Series) -> pd.Series:

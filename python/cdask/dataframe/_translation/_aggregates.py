@@ -13,7 +13,7 @@ from typing import Any, Protocol
 import numpy as np
 import pandas as pd
 
-from .._types._nullable import restoring
+from ..._conversion._pandas_schema import restoring
 from ._bytecode import dict_of, dict_with_keys
 from ._conditions import native
 from ._numbers import ARITHMETIC, BITWISE, COMPARISONS, NAN, OF_C
