@@ -18,7 +18,7 @@ typedef struct dk_set_index_options {
     /* The rows are sorted already. It is an error if they are not. */
     bool is_sorted;
     /* Only set the index: no row is moved, and the divisions are not known (Dask's sort=False).
-     * Nothing is computed then. */
+     * Nothing is computed then, and dk_set_index() also takes a series. */
     bool no_sort;
     /* How many partitions the result has; it has fewer if there are too few distinct index values.
      * 0: as many as before. */

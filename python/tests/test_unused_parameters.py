@@ -1,4 +1,4 @@
-"""Every public parameter is read by its function, or is declared in cdask/_ignored.py as changing no value."""
+"""Every public parameter is read by its function, or is declared in cdask/_binding/_ignored.py as changing no value."""
 import dis
 import inspect
 

@@ -1,7 +1,7 @@
 /* How the key of a task says that its function `has_effects` (graph/registry.h). The key is all
  * that every scheduler sees of a task: Dask's clients pickle the rest, and their optimizers drop
- * annotations. The marks are part of the protocol, and python/cdask/_scheduler_plugin.py reads them
- * too. */
+ * annotations. The marks are part of the protocol, and python/cdask/_on_dask/_scheduler_plugin.py
+ * reads them too. */
 #ifndef BASE_COMMIT_MARKS_H
 #define BASE_COMMIT_MARKS_H
 

@@ -1,7 +1,7 @@
 /* Keeps the credentials in URLs out of messages and logs: the password of "user:password@", a token
  * that stands alone before the "@" of an HTTP URL, and every value in a query string. Each becomes
- * "***", or as many stars as it has characters if that is less. python/cdask/_redact.py applies the
- * same rules to the messages of Python. */
+ * "***", or as many stars as it has characters if that is less. python/cdask/_support/_redact.py
+ * applies the same rules to the messages of Python. */
 #ifndef BASE_REDACT_H
 #define BASE_REDACT_H
 

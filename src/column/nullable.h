@@ -10,8 +10,8 @@
  *
  * Carried types are days, objects of Python, periods, and those of logical/types.h. Their values
  * are stored as timestamps, strings or integers, and the library filters, moves and joins them as
- * these. It does not calculate with objects and periods, which python/cdask/_carried.py encodes.
- * Objects have no order, and are not told apart. */
+ * these. It does not calculate with objects and periods, which python/cdask/_conversion/_carried.py
+ * encodes. Objects have no order, and are not told apart. */
 #ifndef COLUMN_NULLABLE_H
 #define COLUMN_NULLABLE_H
 

@@ -10,7 +10,7 @@
  * - Copies of an earlier run whose reports come late are dropped (purges.h).
  * - A gather during which results were released begins again (sched_nrepeats()).
  *
- * python/cdask/_scheduler_plugin.py does the same on Dask's scheduler. */
+ * python/cdask/_on_dask/_scheduler_plugin.py does the same on Dask's scheduler. */
 #ifndef CORE_SCHEDULER_LINEAGE_H
 #define CORE_SCHEDULER_LINEAGE_H
 

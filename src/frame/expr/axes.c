@@ -19,7 +19,8 @@ static bool shares_axis(const struct dk_expression *result, const struct dk_expr
     if (property != DK_INDEX_FREQUENCY)
         return has_column_axis(result) && has_column_axis(input);
     return !input->rows->is_reduced && result->rows->index_type == input->rows->index_type &&
-           result->rows->index_origin == input->rows->index_origin;
+           (result->rows->index_origin == input->rows->index_origin ||
+            result->rows->kind == ROWS_SOURCE /* persisted */);
 }
 
 /* The value on which the inputs with that axis agree; else NULL. */

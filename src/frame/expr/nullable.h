@@ -21,7 +21,7 @@ dk_status foreign_check(const struct column_function *function, const struct col
 /* The same of an aggregate.   Errors: DK_ETYPE. */
 dk_status foreign_aggregate(const char *name, dk_type in, dk_error *err) DK_NODISCARD;
 /* Whether rows can be sorted, grouped or joined by values of the type. Python objects are compared
- * as their strings, which python/cdask/_objects.py encodes for that. */
+ * as their strings, which python/cdask/_conversion/_objects.py encodes for that. */
 bool foreign_is_key(dk_type type);
 /* The same as a status; `what` is to do it, by the column `name` (NULL: it is not known).
  * Errors: DK_ETYPE. */

@@ -2,8 +2,9 @@
  *
  * A map output goes to a file of its worker's *shard store*, and only a directory with its location
  * (graph/shards.h) is a result. A tree merges the directories, and reducers fetch their byte ranges
- * from the stores. Python keeps the files and talks to peers (python/cdask/_shard_store.py); its
- * scheduler plugin frees them, and restarts a shuffle that has lost one.
+ * from the stores. Python keeps the files and talks to peers
+ * (python/cdask/_on_dask/_shard_store.py); its scheduler plugin frees them, and restarts a shuffle
+ * that has lost one.
  *
  * Where there is no store, as on Dask's threads, the directories hold the outputs themselves. */
 #ifndef FRAME_OPS_SHUFFLE_SHARD_STORE_H
