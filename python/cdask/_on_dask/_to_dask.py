@@ -252,9 +252,11 @@ def callback_of(run: Run, suffix: str, cluster: Cluster, problems: list[BaseExce
         except BaseException as problem:  # also Ctrl-C, which cannot pass through the library
             _errors.advise_on_killed_worker(problem)
             problems.append(problem)
+            status = _abi.DK_ETASK if isinstance(problem, Exception) else _abi.DK_ECANCELED
             if error:
+                error[0].status = status
                 error[0].message = str(problem).encode(errors="replace")[:_abi.DK_ERROR_MESSAGE_MAX - 1]
-            return _abi.DK_ETASK if isinstance(problem, Exception) else _abi.DK_ECANCELED
+            return status
     return get
 
 
