@@ -122,6 +122,11 @@ class Options:
         return self.dask_client or self.client or (default_client() if (self.name or "distributed").lower() == "distributed" else None)
 
     @property
+    def scheduler(self):
+        """What chooses the same one for another computation."""
+        return self.foreign_get or self.cluster or self.name
+
+    @property
     def is_processes(self):
         return (self.name or "").lower() in ("processes", "multiprocessing")
 
@@ -238,7 +243,8 @@ def persist(lazies, **options):
     once."""
     kept = (_abi.dk_frame * len(lazies))()
     chosen = Options(**options)
-    _replay.prepare(chosen.cluster is not None, chosen.cluster)
+    if chosen.cluster is not None:
+        _replay.prepare(True, chosen.cluster)
     with Told():
         run_on(_abi.dk_persist, lazies, chosen, kept, discard=lambda: [*map(_abi.dk_forget, kept)])
         return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
@@ -267,7 +273,7 @@ def frame_array(lazies):
 def run_on(function, lazies, options, *out, discard=None):
     """Makes a function of the library compute into `out`, which has a place for each lazy object."""
     if _replay.is_recording() and len(lazies) > 1 and any(map(_replay.commits, lazies)):
-        _replay.prepare(True, options.cluster or options.name)
+        _replay.prepare(True, options.scheduler)
     try:
         perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
     except _replay.Misfit as misfit:
@@ -280,7 +286,7 @@ def has_misfit(failed, lazies):
     if not (_replay.is_recording() and _replay.journal().stop()):
         return False
     try:
-        _results(lazies, {"scheduler": failed.cluster or failed.name, **failed.submit.wished})
+        _results(lazies, {"scheduler": failed.scheduler, **failed.submit.wished})
     except _replay.Misfit:
         return True
     return False
@@ -357,6 +363,7 @@ def build(options, function, *arguments):
         _abi.dk_forget(frame)
         return options.error.status
 
+    _replay.keep_results_of_groups()
     with Told():
         perform(options, status_of, *arguments, discard=lambda: _abi.dk_forget(made[0]))
     return made[0]
@@ -396,7 +403,8 @@ def perform(options, function, *arguments, discard=None):
         _context.settle_memory()
         _context.settle_optimizer()
         only_plans = function is _abi.dk_explain_with or function is _abi.dk_frame_graph_with
-        with contextlib.nullcontext() if only_plans else journaled(options, (call.frames, arguments[:1]), function is _abi.dk_persist):
+        expressions = call.frames, [getattr(one, "handles", one) for one in arguments[:1]]  # a record must keep no lazy object
+        with contextlib.nullcontext() if only_plans else journaled(options, expressions, function is _abi.dk_persist):
             _perform(options, call)
     except BaseException as problem:
         if isinstance(problem, _replay.Misfit):
@@ -413,12 +421,12 @@ def journaled(options, expressions, has_futures):
     """A block whose tasks keep their results, if the running call may have to restart."""
     if options.is_streamed or not _replay.is_recording():
         return _kept_results.holding(None if options.is_streamed else False)
-    _replay.prepare(False, options.cluster or options.name)
+    journal = _replay.journal()
+    journal.is_reachable &= not options.foreign_get
+    _replay.prepare(False, options.scheduler)
     if not _replay.may_repeat_effects():
         return _kept_results.holding(False)
-    journal = _replay.journal()
     journal.expressions.append(expressions)
-    journal.is_reachable &= not options.foreign_get
     return _kept_results.holding(journal.next_run(options.cluster, options.is_processes, has_futures, _replay.awaited_guesses()))
 
 

@@ -244,6 +244,38 @@ def test_an_index_that_is_needed_early_costs_no_second_call(use, tmp_path):
     assert list(use(df)) == list(map(str, IDS)) and noted(tmp_path / "calls") == IDS
 
 
+def of_groups(note):
+    df = dd.from_pandas(DATA.assign(k=DATA.id % 8), 3)
+    return df.groupby("k")[["id", "n"]].apply(note, meta={"id": int, "n": int})
+
+
+@pytest.mark.parametrize("scheduler", ["threads", "processes", "dask", pytest.param("cluster", marks=pytest.mark.slow)])
+def test_rows_that_are_read_early_cost_no_second_call(scheduler, tmp_path):
+    notes = [noting(tmp_path / name) for name in "abc"]
+    with using(scheduler):
+        assert of_groups(notes[0]).set_index("id").compute().index.tolist() == IDS
+        df = dd.from_pandas(DATA, 4)
+        df["n"] = df.apply(lambda row: None if notes[1](row).id < 1120 else 0.5, axis=1, meta=object)
+        assert df.map_partitions(notes[2], meta={"id": int, "n": float}).n.sum().compute() == 20
+    assert [noted(tmp_path / name) for name in "abc"] == [IDS] * 3
+
+
+def test_rows_that_a_replay_reads_cost_no_second_call(tmp_path):
+    df = dd.from_pandas(DATA, 4)
+    df["n"] = df.apply(lambda row: None if noting(tmp_path / "calls")(row).id < 1100 else [1], axis=1, meta=object)
+    assert df.map_partitions(lambda part: part).compute().n.count() == 60 and noted(tmp_path / "calls") == IDS
+
+
+def test_set_index_hands_large_results_of_groups_to_one_computation(tmp_path):
+    seen, rows = [], pd.DataFrame({"k": list(range(8)) * 25_000, "n": range(200_000)})
+    with cdask.config.set(memory_budget="16MB", temporary_directory=str(tmp_path)):
+        df = dd.from_pandas(rows, 8).groupby("k")[["n"]].apply(lambda group: seen.append(len(group)) or group, meta={"n": int})
+        df = df.set_index("n", drop=False)
+        assert list(tmp_path.rglob("*.entry"))
+        assert len(df.compute()) == sum(seen) == len(rows) and not list(tmp_path.rglob("*.entry"))
+        assert len(df.compute()) == sum(seen) / 2
+
+
 def test_a_long_chain():
     df = dd.from_pandas(DATA, 1)
     for _ in range(340):

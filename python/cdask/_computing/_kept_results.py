@@ -176,19 +176,24 @@ def write(folder: Path, entry: Entry) -> int:
 
 
 def claim(place: Place, run: str, inputs: Any) -> list[Any]:
-    """A list of the result, which is empty if that is taken or belongs to other inputs."""
+    """A list of the result, which is empty if that is taken or belongs to other inputs. One that was offered is freed."""
     if isinstance(place.entry, Path):
         with contextlib.suppress(FileExistsError, FileNotFoundError):
             entry = _pickling.unpickled(place.entry.read_bytes())
             if entry.inputs == inputs:
                 place.entry.with_suffix(f".{run}").touch(exist_ok=False)
+                if run == NEXT_RUN:
+                    place.entry.unlink(missing_ok=True)
                 return [entry.result]
         return []
-    for entry in _stores.get(place.journal, Store()).entries[place.entry:place.entry + 1]:
-        if run not in entry.runs and entry.inputs == inputs:
+    entries = _stores.get(place.journal, Store()).entries
+    for entry in entries[place.entry:place.entry + 1]:
+        if entry.runs.isdisjoint((run, NEXT_RUN)) and entry.inputs == inputs:
             with _lock:
                 if run not in entry.runs:
                     entry.runs.add(run)
+                    if run == NEXT_RUN:
+                        entries[place.entry] = Entry(None, None, None, entry.runs)
                     return [entry.result]
     return []
 

@@ -18,7 +18,7 @@ import os
 import threading
 import time
 import weakref
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .. import _abi
@@ -45,8 +45,11 @@ class Misfit(TypeError):
 
 
 class Unprepared(BaseException):
-    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. Its argument
-    is the scheduler for the first results."""
+    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. The first
+    results of `steps` are to be computed before, on `scheduler`."""
+
+    def __init__(self, scheduler: Any, steps: Sequence[Step] = ()) -> None:
+        self.scheduler, self.steps = scheduler, steps
 
 
 class Probe(NamedTuple):
@@ -67,7 +70,8 @@ class Guess:
         self.probe: Probe | None = None
         self.is_open = False  # `meta` leaves the types to the results, so a correction is no news to the user
         self.look: Callable[[Any], None] | None = None  # computes the first results on a scheduler, while the guess is weak
-        self.has_open_index = False
+        self.has_open_index = self.has_open_objects = False
+        self.is_of_groups = False  # and open
         self.check: int | bytes = 0  # the id() of the Call that raises its Misfit, or that call as a plan has it
         self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
         self.correction: Any = None
@@ -348,6 +352,10 @@ class Step:
             if not self.futures or any(map(commits, given)):
                 return made
             _unfinished.add(self)
+        elif _running.journal and _running.journal.runs and outputs_in(made) and any(
+                guess.is_open or guess.has_open_index for guess in guesses_before(self)):
+            self.journals = [_running.journal]  # it has read rows to build its result, which will need them again
+            _running.journal.publish(is_offered=True)
         handles = [handle_of(one.thing) for one in self.inputs]
         is_changed = [handle_of(thing) is not handle or self.is_in_place and thing is given[0]
                       for thing, handle in zip(given, handles, strict=True)]
@@ -393,6 +401,7 @@ class Step:
             made = self.recorder.again(*args, **kwargs)
         finally:
             _running.call, _running.is_replaying = outer, False
+        journal().reuses |= bool(journal().runs)  # the call has read rows that the running one is going to need
         self.guesses = {key: guess for key, guess in self.guesses.items() if guess.is_used or not guess.is_probed}
         self.outputs, self.is_stale = [*things.values(), *outputs_in(made)], False
         if self.recorder.futures_of:
@@ -439,6 +448,14 @@ def steps_up_to(*lasts: Step) -> Iterator[Step]:
         elif step not in seen:
             seen.add(step)
             stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
+
+
+def steps_before(*lasts: Step) -> list[Step]:
+    return list(steps_up_to(*(one.origin.step for last in lasts for one in last.inputs if one.origin)))
+
+
+def guesses_before(last: Step) -> list[Guess]:
+    return [guess for step in steps_before(last) for guess in step.guesses.values()]
 
 
 def outputs_in(made: Any) -> list[Any]:
@@ -556,7 +573,7 @@ def outside_calls() -> Iterator[None]:
 
 def notice_changes(last: Step) -> bool:
     """Marks the steps whose expressions have copies of containers that have changed. Returns whether there are any."""
-    outdated = [step for step in steps_up_to(last) if step is not last and any(has_changed() for has_changed in step.watched)]
+    outdated = [step for step in steps_before(last) if any(has_changed() for has_changed in step.watched)]
     for step in outdated:
         step.guesses, step.watched, step.is_stale = {}, [], True
         Guess.corrections += 1
@@ -564,7 +581,7 @@ def notice_changes(last: Step) -> bool:
 
 
 def weak_guesses(last: Step) -> list[Guess]:
-    return [guess for step in steps_up_to(last) if step is not last for guess in step.guesses.values() if guess.look]
+    return [guess for guess in guesses_before(last) if guess.look]
 
 
 def may_repeat_effects() -> bool:
@@ -588,6 +605,19 @@ def probes_before_calls(last: Step) -> dict[Guess, Probe]:
         guess: guess.probe for step in feeding for guess in step.guesses.values() if guess.probe and not guess.correction}
 
 
+def open_before_calls(last: Step) -> list[Step]:
+    """The steps whose objects have not shown their type, and go to a user's function. A partition of missing values fits any
+    guess, so it would reach that function once as strings, and again in the real type."""
+    return [step for step in steps_before(*(step for step in steps_up_to(last) if step.sites))
+            if any(guess.look and guess.has_open_objects for guess in step.guesses.values())]
+
+
+def keep_results_of_groups() -> None:
+    """For a call that reads all rows to build its result. It hands on the results of a function of groups, whatever their size."""
+    if is_recording() and any(guess.is_of_groups for guess in guesses_before(_running.call)):
+        journal().keeps_all = True
+
+
 def prepare(settles: bool = False, scheduler: Any = None) -> None:
     """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
     first results have to confirm weak guesses."""
@@ -602,16 +632,17 @@ def prepare(settles: bool = False, scheduler: Any = None) -> None:
             for guess in probes:
                 guess.probe = None
             raise Unprepared(scheduler)
-        step.is_settled = any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step)
-        if step.is_settled:
-            raise Unprepared(scheduler)
+        if any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step):
+            raise Unprepared(scheduler, steps_before(step))
+        if journal().is_reachable and (steps := open_before_calls(step)):
+            raise Unprepared(scheduler, steps)
 
 
-def settle(last: Step, scheduler: Any) -> None:
-    """Looks at the first results of the weak guesses before a step. The next computation gets these results."""
+def settle(steps: Sequence[Step], scheduler: Any) -> None:
+    """Looks at the first results of the weak guesses of these steps. The next computation gets these results."""
     own = journal()
     own.reuses = own.keeps_all = True
-    for step in list(steps_up_to(last))[:-1]:
+    for step in steps:
         earlier, step.history = step.history, [] if step.selects_by_type else step.history  # the first real types count
         refresh(step)
         step.history = step.history or earlier
@@ -623,7 +654,7 @@ def settle(last: Step, scheduler: Any) -> None:
         if not own.stop():
             advise(f"the types of a function's results were needed early: pass an example of the result as meta. {REPEATS}")
         own.publish(is_offered=True)
-        for step in steps_up_to(last):
+        for step in steps_up_to(*steps):
             step.journals += [own] if step.guesses else []
     _running.journal = None
 
@@ -694,14 +725,15 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
     """Makes a call until no guess is wrong. `step` is that of an attempt that has failed."""
     for one in list(_unfinished) if _unfinished else ():
         one.release_if_finished()
-    settles, has_settled, scheduler = False, False, None
+    unsettled: Sequence[Step] = ()
+    has_settled, scheduler = False, None
     while True:
         earlier, call, is_built, computations = step, function, False, _running.computations
         try:
-            if settles and step:
+            if unsettled and step:
                 _running.call, step.is_settled = step, True
-                settle(step, scheduler)
-                settles, has_settled = False, True
+                settle(unsettled, scheduler)
+                unsettled, has_settled = (), True
             if Guess.corrections:
                 receiver = args[0] if args else None
                 args, kwargs = changed((args, kwargs), refreshed, -1)
@@ -715,7 +747,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
             is_built = True
             return step.finish(call(*args, **kwargs))
         except Unprepared as need:
-            settles, scheduler = bool(step and step.is_settled), need.args[0]
+            unsettled, scheduler = need.steps, need.scheduler
         except Exception as problem:
             step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem)
             if misfit:
@@ -723,9 +755,9 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 if not corrects(problem, step, seen):
                     raise
                 has_settled = False
-            elif not (settles or has_settled or is_built and _running.computations != computations) and weak_guesses(step):
+            elif not (unsettled or has_settled or is_built and _running.computations != computations) and weak_guesses(step):
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
-                settles = not falls_back(problem, weak)  # the call may accept the real types
+                unsettled = () if falls_back(problem, weak) else steps_before(step)  # the call may accept the real types
             elif is_built or not falls_back(problem, seen):
                 raise
         function = call

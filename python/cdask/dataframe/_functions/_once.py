@@ -29,9 +29,14 @@ def run_once(site: bytes | None, call: _tasks.Call, *parts: Any) -> Any:
     return called_once(site, parts, functools.partial(call.run, parts), call.received)
 
 
+def has_own_site(function: Any) -> bool:
+    """Whether it is this package's function of groups, which uses called_once() itself."""
+    return type(function).__module__.startswith("cdask.") and hasattr(function, "site")
+
+
 def once(call: _tasks.Call, nslots: int) -> _tasks.Call:
-    """The same call, for a function that may have effects. One of this package with a `site` looks after that itself."""
+    """The same call, for a function that may have effects."""
     site = _replay.new_site(call.function, *call.args)
-    if type(call.function).__module__.startswith("cdask.") and hasattr(call.function, "site"):
+    if has_own_site(call.function):
         return call
     return _tasks.Call(run_once, (site, call, *map(_tasks.Slot, range(nslots))), {}, True)
