@@ -1,0 +1,177 @@
+"""Which recorded call an object comes from, and how objects are copied and found among arguments."""
+from __future__ import annotations
+
+import dataclasses
+import functools
+import weakref
+from collections.abc import Callable, Iterable
+from typing import Any, NamedTuple
+
+from .. import _abi
+from .._binding._lifetime import Handle, Lazy
+
+PLAIN = frozenset((int, float, str, bytes, bool, type(None)))
+DEPTH_MAX = 4  # of containers among the arguments that are searched for lazy objects
+HELPERS: set[type] = set()  # classes such as that of `series.str`, whose objects are recorded like lazy ones
+HOLDERS: set[type] = set()  # classes such as that of `df.loc`, which hold the user's own object and may change it
+
+
+class Origin(NamedTuple):
+    """Where an object comes from: the position among the outputs of a step, and the step's version at that time."""
+
+    step: Any  # a Step
+    position: int
+    version: int
+
+    @property
+    def is_stale(self) -> bool:
+        return self.version != self.step.version
+
+
+_origins: dict[int, tuple[Origin, Any, Any]] = {}  # by id(): with the object's handle at that time, and a weak reference
+
+
+@functools.cache
+def slots_of(kind: type) -> list[str]:
+    return [name for base in kind.__mro__ for name in vars(base).get("__slots__", ()) if name != "__weakref__"]
+
+
+def state_of(thing: Any) -> dict[str, Any]:
+    """Its attributes. Ordinary access would look for a column."""
+    kind: Any = type(thing)
+    state = dict(object.__getattribute__(thing, "__dict__")) if kind.__dictoffset__ else {}
+    for name in slots_of(kind):
+        try:
+            state[name] = object.__getattribute__(thing, name)
+        except AttributeError:
+            continue
+    return state
+
+
+def with_state(thing: Any, state: dict[str, Any]) -> Any:
+    for name, value in state.items():
+        object.__setattr__(thing, name, value)
+    return thing
+
+
+def is_lazy(thing: Any) -> bool:
+    return issubclass(type(thing), Lazy)
+
+
+def has_effects(thing: Any) -> bool:
+    """Whether computing it may change anything, as a lazy write or the user's delayed call may."""
+    return bool(thing._has_effects()) if hasattr(type(thing), "_has_effects") else commits(thing)
+
+
+def commits(thing: Any) -> bool:
+    """Whether computing it commits a write."""
+    handle = handle_of(thing)
+    return type(handle) is Handle and _abi.dk_frame_has_effects(handle.frame)
+
+
+def types_of(thing: Any) -> Any:
+    """Of rows, or of the rows behind groups and windows."""
+    rows = state_of(thing).get("_rows", thing)
+    return rows._kinds() if hasattr(type(rows), "_kinds") else None
+
+
+def snapshot(thing: Any) -> Any:
+    """A copy that later assignments to `thing` leave alone."""
+    return with_state(object.__new__(type(thing)), state_of(thing)) if is_lazy(thing) else thing
+
+
+def handle_of(thing: Any) -> Any:
+    try:
+        return object.__getattribute__(thing, "_handle") if is_lazy(thing) else None
+    except AttributeError:  # a delayed function has none
+        return None
+
+
+def origin_of(thing: Any) -> Origin | None:
+    found = _origins.get(id(thing))
+    if found is None:
+        return None
+    origin = found[0] if handle_of(thing) is found[1] else getattr(handle_of(thing), "origin", None)  # it took another's handle
+    return origin if origin and origin.step.recorder else None
+
+
+def set_origin(thing: Any, origin: Origin) -> None:
+    _origins[id(thing)] = origin, handle_of(thing), weakref.ref(thing, functools.partial(_origins.pop, id(thing)))
+
+
+def traced_copy(thing: Any) -> Any:
+    """A snapshot that has the same record."""
+    made = snapshot(thing)
+    if origin := origin_of(thing):
+        set_origin(made, origin)
+    return made
+
+
+@functools.cache
+def with_weak_references(kind: type) -> type:
+    return type(kind.__name__, (kind,), {"__slots__": ("__weakref__",), "__module__": kind.__module__, "__doc__": kind.__doc__})
+
+
+def traceable(thing: Any) -> Any:
+    kind: Any = type(thing)
+    return thing if kind.__weakrefoffset__ else with_state(object.__new__(with_weak_references(kind)), state_of(thing))
+
+
+def items_of(thing: Any) -> Any:
+    kind = type(thing)
+    if kind in (list, tuple):
+        return thing
+    return thing.values() if kind is dict else state_of(thing).values() if kind in HOLDERS else ()
+
+
+def changed(thing: Any, change: Callable[[Any], Any], depth: int = 0) -> Any:
+    """`thing` with change() of each item inside it. A container in which nothing changes is itself passed to change()."""
+    kind = type(thing)
+    if kind in PLAIN:
+        return thing
+    items = items_of(thing)
+    if depth < DEPTH_MAX and not PLAIN.issuperset(map(type, items)):
+        made = [changed(one, change, depth + 1) for one in items]
+        if any(new is not old for new, old in zip(made, items, strict=True)):
+            if kind in HOLDERS:
+                return with_state(object.__new__(kind), dict(zip(state_of(thing), made, strict=True)))
+            return dict(zip(thing, made, strict=True)) if kind is dict else kind(made)
+    return change(thing)
+
+
+def any_has_origin(things: Iterable[Any], depth: int = 1) -> bool:
+    for one in things:
+        if type(one) in PLAIN:
+            continue
+        if id(one) in _origins:
+            return True
+        if depth < DEPTH_MAX and (items := items_of(one)) and any_has_origin(items, depth + 1):
+            return True
+    return False
+
+
+def is_mutable(thing: Any) -> bool:
+    kind = type(thing)
+    is_array = kind.__module__.partition(".")[0] in ("numpy", "pandas") and hasattr(kind, "__setitem__")
+    return is_array or issubclass(kind, (dict, list, set))
+
+
+@dataclasses.dataclass(eq=False, slots=True)
+class Input:
+    """A lazy argument of a step, as it was before the call."""
+
+    thing: Any
+    origin: Origin | None
+
+    def update(self) -> bool:
+        """Takes over what its own step has built since. Returns whether there was anything."""
+        if self.origin is None or not self.origin.is_stale:
+            return False
+        self.thing = self.origin.step.outputs[self.origin.position]
+        self.origin = self.origin._replace(version=self.origin.step.version)
+        return True
+
+
+def outputs_in(made: Any) -> list[Any]:
+    things = made if type(made) in (list, tuple) else [made]
+    return [one for one in things if is_lazy(one) or type(one) in HELPERS or type(one).__base__ in HELPERS]

@@ -1,0 +1,118 @@
+"""Decides guesses before a computation, where a restart would be impossible or would repeat calls."""
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from .._binding._warnings import advise
+from ._guessing import Guess, Probe, decide
+from ._origins import (
+    has_effects,
+)
+from ._steps import (
+    REPEATS,
+    Step,
+    _running,
+    guesses_before,
+    is_recording,
+    journal,
+    refresh,
+    steps_before,
+    steps_up_to,
+)
+
+
+class Unprepared(BaseException):
+    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. The first
+    results of `steps` are to be computed before, on `scheduler`."""
+
+    def __init__(self, scheduler: Any, steps: Sequence[Step] = ()) -> None:
+        self.scheduler, self.steps = scheduler, steps
+
+
+def notice_changes(last: Step) -> bool:
+    """Marks the steps whose expressions have copies of containers that have changed. Returns whether there are any."""
+    outdated = [step for step in steps_before(last) if any(has_changed() for has_changed in step.watched)]
+    for step in outdated:
+        step.guesses, step.watched, step.is_stale = {}, [], True
+        Guess.corrections += 1
+    return bool(outdated)
+
+
+def weak_guesses(last: Step) -> list[Guess]:
+    return [guess for guess in guesses_before(last) if guess.look]
+
+
+def may_repeat_effects() -> bool:
+    """Whether a restart of the running call could, without kept results."""
+    return any(step.sites or any(has_effects(one.thing) for one in step.inputs) for step in steps_up_to(_running.call))
+
+
+def awaited_guesses() -> frozenset[bytes]:
+    """Of the running call. After a shuffle, their first result comes when all earlier calls have finished."""
+    return frozenset(guess.token for guess in weak_guesses(_running.call) if guess.has_open_index and not guess.correction)
+
+
+def probes_before_calls(last: Step) -> dict[Guess, Probe]:
+    """Those that need no user's function, and decide the input of one, which a restart would have to call again."""
+    steps, calling = list(steps_up_to(last)), set()
+    for step in steps:
+        if step.sites or any(one.origin and one.origin.step in calling for one in step.inputs):
+            calling.add(step)
+    feeding = set(steps_up_to(*(step for step in steps if step.sites))) - calling
+    return {} if any(step.takes_part for step in steps) else {
+        guess: guess.probe for step in feeding for guess in step.guesses.values() if guess.probe and not guess.correction}
+
+
+def open_before_calls(last: Step) -> list[Step]:
+    """The steps whose objects have not shown their type, and go to a user's function. A partition of missing values fits any
+    guess, so it would reach that function once as strings, and again in the real type."""
+    return [step for step in steps_before(*(step for step in steps_up_to(last) if step.sites))
+            if any(guess.look and guess.has_open_objects for guess in step.guesses.values())]
+
+
+def keep_results_of_groups() -> None:
+    """For a call that reads all rows to build its result. It hands on all results of a function of groups."""
+    if is_recording() and any(guess.is_of_groups for guess in guesses_before(_running.call)):
+        journal().keeps_all = True
+
+
+def prepare(settles: bool = False, scheduler: Any = None) -> None:
+    """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
+    first results have to confirm weak guesses."""
+    step = _running.call
+    if is_recording() and not _running.is_replaying and not step.is_settled:
+        if notice_changes(step):
+            raise Unprepared(scheduler)
+        if probes := probes_before_calls(step):
+            step.is_settled = True
+            decide(probes, {"scheduler": scheduler})
+            step.is_settled = False
+            for guess in probes:
+                guess.probe = None
+            raise Unprepared(scheduler)
+        if any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step):
+            raise Unprepared(scheduler, steps_before(step))
+        if journal().is_reachable and (steps := open_before_calls(step)):
+            raise Unprepared(scheduler, steps)
+
+
+def settle(steps: Sequence[Step], scheduler: Any) -> None:
+    """Looks at the first results of the weak guesses of these steps. The next computation gets these results."""
+    own = journal()
+    own.reuses = own.keeps_all = True
+    for step in steps:
+        earlier, step.history = step.history, [] if step.selects_by_type else step.history  # the first real types count
+        refresh(step)
+        step.history = step.history or earlier
+        for guess in step.guesses.values():
+            if guess.look:
+                guess.look(scheduler)
+                guess.look = None
+    if own.runs:
+        if not own.stop():
+            advise(f"the types of a function's results were needed early: pass an example of the result as meta. {REPEATS}")
+        own.publish(is_offered=True)
+        for step in steps_up_to(*steps):
+            step.journals += [own] if step.guesses else []
+    _running.journal = None

@@ -1,0 +1,337 @@
+"""The record of a public call, which can be made again, and the call that is running in a thread."""
+from __future__ import annotations
+
+import contextlib
+import copy
+import functools
+import inspect
+import os
+import threading
+import time
+import weakref
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from .._binding._lifetime import Handle
+from .._binding._warnings import advise
+from ._guessing import Guess
+from ._journal import Journal
+from ._origins import (
+    HELPERS,
+    HOLDERS,
+    Input,
+    Origin,
+    _origins,
+    changed,
+    commits,
+    handle_of,
+    is_lazy,
+    is_mutable,
+    origin_of,
+    outputs_in,
+    set_origin,
+    snapshot,
+    state_of,
+    traceable,
+    types_of,
+    with_state,
+)
+
+REPEATS = "The results so far could not all be kept, so functions are now called twice for some partitions"
+
+
+class Running(threading.local):
+    call: Any = None  # the outermost public call of this thread: a Step, or its arguments while none is needed
+    is_replaying = False
+    computations = 0
+    journal: Journal | None = None  # of that call
+    observers: dict[Any, Any] | None = None  # of its failed computation, by their Callback: a restart goes on telling them
+
+
+_running = Running()
+_unfinished: weakref.WeakSet[Step] = weakref.WeakSet()  # calls of persist() whose tasks may still fail
+
+
+class Recorder(NamedTuple):
+    """How the calls of one function are recorded."""
+
+    again: Callable[..., Any]  # makes the call again. A method is looked up by name, because its object's class may change
+    has_outputs: bool = True  # False: its results are values
+    selects_by_type: bool = False  # its result depends on types in a way that no Misfit corrects, so weak guesses will not do
+    takes_part: bool = False  # of the partitions, so that a probe of all would cost too much
+    prepare: Callable[[tuple, dict[str, Any]], tuple[tuple, dict[str, Any]]] | None = None  # of arguments, before the record
+    futures_of: Callable[[Any], list[Any]] | None = None  # of its results, which need no record once these have finished
+
+
+class Step:
+    """A call. Its outputs are its inputs, which it may have changed, followed by the lazy objects in its result."""
+
+    def __init__(self, recorder: Recorder, args: tuple, kwargs: dict[str, Any]) -> None:
+        self.recorder: Recorder | None = recorder
+        self.guesses: dict[tuple[Any, int], Guess] = {}
+        self.names: list[Any] = []  # of the guesses and sites of this run
+        self.sites: dict[tuple[Any, int], bytes] = {}
+        self.history: list[Any] = []  # what each of its runs has left for later ones
+        self.watched: list[Callable[[], bool]] = []  # whether something that the expression has a copy of has changed
+        self.journals: list[Journal] = []  # of its futures, or with results that wait for the next computation
+        self.is_settled = False  # whether it is too late for a look at the guesses behind it
+        self.notes: list[str] = []  # for explain()
+        self.inputs: list[Input] = []
+        self.given: list[Any] = []  # the caller's own objects, during the call
+        self.outputs: list[Any] = []  # once it was replayed
+        self.futures: list[Any] = []
+        self.lock = threading.RLock()  # of replays
+        self.version, self.checked, self.is_stale, self.is_repeatable = 0, Guess.corrections, False, True
+        self.selects_by_type = recorder.selects_by_type or kwargs.get("numeric_only") is True
+        self.takes_part = recorder.takes_part or bool(args) and type(args[0]) in HOLDERS
+        self.is_in_place = kwargs.get("inplace") is True
+        # Tasks share a function's further arguments with the caller, and these may be large.
+        copies = recorder.has_outputs and not any(callable(one) and not is_lazy(one) for one in (*args, *kwargs.values()))
+        self.arguments = changed((args, kwargs), functools.partial(self.kept, copies, {}), -1)
+
+    def kept(self, copies: bool, inputs: dict[int, Input], thing: Any) -> Any:
+        if is_lazy(thing) or id(thing) in _origins:
+            if id(thing) not in inputs:
+                inputs[id(thing)] = Input(snapshot(thing), origin_of(thing))
+                self.inputs.append(inputs[id(thing)])
+                self.given.append(thing)
+            return inputs[id(thing)]
+        self.is_repeatable &= not hasattr(type(thing), "__next__")  # an iterator or a file
+        return copy.copy(thing) if copies and is_mutable(thing) else thing
+
+    def finish(self, made: Any) -> Any:
+        """Notes that the result, and the inputs that the call has changed, come from this step. A call that does nothing with
+        the guessed types may do something with others, so its result is recorded, too."""
+        given, self.given, recorder = self.given, [], self.recorder
+        if recorder is None or not (recorder.has_outputs and self.is_repeatable):
+            return made
+        if recorder.futures_of:
+            self.is_settled = True
+            self.futures, self.journals = recorder.futures_of(made), [journal()]
+            if not self.futures or any(map(commits, given)):
+                return made
+            _unfinished.add(self)
+        elif _running.journal and _running.journal.runs and outputs_in(made) and any(
+                guess.is_open or guess.has_open_index for guess in guesses_before(self)):
+            self.journals = [_running.journal]  # it has read rows to build its result, which will need them again
+            _running.journal.publish(is_offered=True)
+        handles = [handle_of(one.thing) for one in self.inputs]
+        is_changed = [handle_of(thing) is not handle or self.is_in_place and thing is given[0]
+                      for thing, handle in zip(given, handles, strict=True)]
+        were_changed = {id(thing): is_so for thing, is_so in zip(given, is_changed, strict=True)}
+
+        def own(thing: Any) -> Any:
+            is_borrowed = not were_changed.get(id(thing), id(thing) not in _origins)
+            return snapshot(thing) if is_borrowed else thing
+
+        made = type(made)(map(own, made)) if type(made) in (list, tuple) and outputs_in(made) else own(made)
+        made = traceable(made) if type(made) in HELPERS else made
+        for position, thing in enumerate([*given, *outputs_in(made)]):
+            if not (is_changed[position] if position < len(given) else id(thing) not in were_changed):
+                continue
+            origin, handle = Origin(self, position, 0), handle_of(thing)
+            set_origin(thing, origin)
+            if type(handle) is Handle and handle.origin is None and handle not in handles:
+                handle.origin = origin
+        return made
+
+    def update(self) -> None:
+        """Makes the call again, if its inputs or guesses have changed."""
+        before = [one.thing for one in self.inputs]
+        if any([one.update() for one in self.inputs]):  # noqa: C419 - each is updated
+            self.guesses, self.is_stale = {key: guess for key, guess in self.guesses.items() if guess.is_probed}, True
+        self.is_stale |= not all(guess.is_used for guess in self.guesses.values())
+        if not self.is_stale or self.recorder is None:
+            return
+        if self.futures and not self.take_over():
+            return self.release()
+        if self.futures and not journal().stop():
+            advise(f"a partition of a persisted result has other types than expected. {REPEATS}")
+        if not journal().sites.isdisjoint(self.sites.values()) and any(
+                types_of(old) != types_of(new.thing) for old, new in zip(before, self.inputs, strict=True)):
+            advise("the input of a function has changed its type, so the function may now be called twice for some partitions: "
+                   "give the operation before it a meta= or an input type that holds all its results")
+        cancel_unfinished(self.futures)
+        things = {one: snapshot(one.thing) for one in self.inputs}
+        args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)
+        outer, self.names, self.notes, self.watched = _running.call, [], [], []
+        _running.call, _running.is_replaying = self, True
+        try:
+            made = self.recorder.again(*args, **kwargs)
+        finally:
+            _running.call, _running.is_replaying = outer, False
+        journal().reuses |= bool(journal().runs)  # the call has read rows that the running one is going to need
+        self.guesses = {key: guess for key, guess in self.guesses.items() if guess.is_used or not guess.is_probed}
+        self.outputs, self.is_stale = [*things.values(), *outputs_in(made)], False
+        if self.recorder.futures_of:
+            self.futures, self.journals = self.recorder.futures_of(made), [journal()]
+        self.version += 1
+
+    def take_over(self) -> bool:
+        """Gives the running call the kept results of a persist(), and returns whether that has failed. It waits for the tasks,
+        whose keys a new graph may share."""
+        for future in self.futures:
+            while future.status == "pending":
+                time.sleep(0.01)
+        journal().earlier |= {each for one in self.journals for each in (one, *one.earlier)} - {journal()}
+        return any(future.status != "finished" for future in self.futures)
+
+    def release_if_finished(self) -> None:
+        """The record would keep the results alive that these were computed from."""
+        while self.futures and self.futures[-1].status == "finished":
+            self.futures.pop()
+        if not self.futures:
+            self.release()
+
+    def release(self) -> None:
+        self.inputs, self.arguments, self.guesses, self.futures, self.journals = [], None, {}, [], []
+        self.recorder = self.recorder if self.version else None  # the user may still hold the first, failed result
+        _unfinished.discard(self)
+
+
+def cancel_unfinished(futures: list[Any]) -> None:
+    """A new graph shares the keys of tasks that a correction leaves alone, and would inherit their failure. Dask's scheduler
+    may lose a key that is cancelled and submitted again at once."""
+    for future in futures:
+        if type(future).__module__.startswith("cdask") and future.status != "finished":
+            future.cancel()
+
+
+def steps_up_to(*lasts: Step) -> Iterator[Step]:
+    """Each comes after those that it depends on."""
+    stack, seen = [(one, False) for one in reversed(lasts)], set()
+    while stack:
+        step, is_due = stack.pop()
+        if is_due:
+            yield step
+        elif step not in seen:
+            seen.add(step)
+            stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
+
+
+def steps_before(*lasts: Step) -> list[Step]:
+    return list(steps_up_to(*(one.origin.step for last in lasts for one in last.inputs if one.origin)))
+
+
+def guesses_before(last: Step) -> list[Guess]:
+    return [guess for step in steps_before(last) for guess in step.guesses.values()]
+
+
+def refresh(last: Step) -> None:
+    """Updates a step after all before it. A chain can be longer than Python's stack."""
+    stack, now = [last], Guess.corrections
+    while stack:
+        step = stack[-1]
+        if step.checked >= now:
+            stack.pop()
+        elif waiting := [one.origin.step for one in step.inputs if one.origin and one.origin.step.checked < now]:
+            stack += waiting
+        else:
+            with step.lock:
+                step.update()
+            step.checked = now
+
+
+def refreshed(thing: Any) -> Any:
+    """`thing` with the corrected types. It changes in place, unless it is now of another class."""
+    origin = origin_of(thing)
+    if origin is None:
+        return thing
+    refresh(origin.step)
+    if not origin.is_stale:
+        return thing
+    made = origin.step.outputs[origin.position]
+    if is_lazy(thing) and type(thing) is type(made):
+        for name in state_of(thing).keys() - state_of(made).keys():
+            object.__delattr__(thing, name)
+        with_state(thing, state_of(made))
+    else:
+        thing = traceable(with_state(object.__new__(type(made)), state_of(made)))
+    set_origin(thing, origin._replace(version=origin.step.version))
+    return thing
+
+
+def running_step() -> Step | None:
+    if type(_running.call) is tuple:
+        _running.call = Step(*_running.call)
+    return _running.call  # type: ignore[no-any-return]
+
+
+def note(text: str) -> None:
+    """explain() shows it for everything that is made of the running call's result."""
+    if step := running_step():
+        step.notes.append(text)
+
+
+def pin_arguments(copies: Mapping[int, Any], has_changed: Callable[[], bool]) -> None:
+    """A replay of the running call gets these copies, by the id() of their originals. One is due if has_changed()."""
+    if step := running_step():
+        step.arguments = changed(step.arguments, lambda one: copies.get(id(one), one), -1)
+        step.watched.append(has_changed)
+
+
+def notes_behind(things: Iterable[Any]) -> list[str]:
+    """Those of earlier calls come first."""
+    steps = steps_up_to(*(origin.step for origin in map(origin_of, things) if origin))
+    return [text for step in steps for text in dict.fromkeys(step.notes)]
+
+
+def new_site(*called: Any) -> bytes | None:
+    """Names a use of the functions among `called` by the running call, and is the same in a replay."""
+    if (step := running_step()) is None:
+        return None
+    step.names.append(name := tuple(one.__code__ for one in called if inspect.isfunction(one)))
+    return step.sites.setdefault((name, step.names.count(name)), os.urandom(8))
+
+
+def history(item: Any) -> list[Any]:
+    """What the earlier runs of the running call have passed, followed by `item`."""
+    items: list[Any] = _running.call.history if is_recording() else []
+    items.append(item)
+    return list(items)
+
+
+def new_guess(name: Any, warns: bool, basis: Any = None) -> Guess | None:
+    """The guess for a function `name` that the running call maps: in a replay, the one of its earlier run. `warns`: the user is
+    told if it is wrong. `basis`: the types that a Probe of it depends on. None: no call is being recorded."""
+    step = running_step()
+    if step is None:
+        return None
+    key = name, step.names.count(name)
+    step.names.append(name)
+    if key not in step.guesses or step.guesses[key].is_probed and step.guesses[key].basis != basis:
+        step.guesses[key] = Guess(warns, basis)
+    step.guesses[key].is_used, step.guesses[key].look = True, None
+    return step.guesses[key]  # type: ignore[no-any-return]
+
+
+def is_replaying() -> bool:
+    return _running.is_replaying
+
+
+def is_recording() -> bool:
+    return type(_running.call) is Step
+
+
+def journal() -> Journal:
+    _running.journal = _running.journal or Journal()
+    return _running.journal
+
+
+def observers() -> dict[Any, Any] | None:
+    """None: the running call cannot restart."""
+    if is_recording() and _running.observers is None:
+        _running.observers = {}
+    return _running.observers
+
+
+@contextlib.contextmanager
+def outside_calls() -> Iterator[None]:
+    """For tasks that run in the caller's thread: their calls are not part of the one that computes."""
+    outer = _running.call, _running.journal, _running.observers
+    _running.call = _running.journal = _running.observers = None
+    _running.computations += 1
+    try:
+        yield
+    finally:
+        _running.call, _running.journal, _running.observers = outer
