@@ -407,6 +407,7 @@ DK_API dk_nulls dk_frame_column_nulls(dk_frame frame, int32_t i);
 typedef enum dk_axis_property {
     DK_COLUMNS_NAMES,  /* columns.names */
     DK_COLUMNS_DTYPE,  /* columns.dtype */
+    DK_INDEX_DTYPE,    /* index.dtype, where categories stand for its values */
     DK_INDEX_FREQUENCY /* index.freq, which holds unless rows were dropped or moved since */
 } dk_axis_property;
 /* The same frame with a copy of `value` as that property, or without it if `value` is NULL. */

@@ -523,7 +523,7 @@ of_frame = (dk_frame, dk_frame)
 of_two_frames = (dk_frame, dk_frame, dk_frame)
 (DK_NULLS_NONE, DK_NULLS_UNKNOWN, DK_NULLS_LIKELY, DK_NULLS_ALL) = range(0, 4)
 dk_nulls = c_int
-(DK_COLUMNS_NAMES, DK_COLUMNS_DTYPE, DK_INDEX_FREQUENCY) = range(0, 3)
+(DK_COLUMNS_NAMES, DK_COLUMNS_DTYPE, DK_INDEX_DTYPE, DK_INDEX_FREQUENCY) = range(0, 4)
 dk_axis_property = c_int
 
 

@@ -30,10 +30,10 @@ enum entry {
     NENTRIES = AXES + NAXIS_PROPERTIES
 };
 static const char *const entries[NENTRIES] = {
-    "is_frame",       "index_type",   "index_name",   "numbered",      "is_reduced",
-    "names",          "types",        "first_pieces", "versions",      "index_is_positional",
-    "had_nulls",      "field_bounds", "integer_keys", "columns_names", "columns_dtype",
-    "index_frequency"};
+    "is_frame",    "index_type",     "index_name",   "numbered",      "is_reduced",
+    "names",       "types",          "first_pieces", "versions",      "index_is_positional",
+    "had_nulls",   "field_bounds",   "integer_keys", "columns_names", "columns_dtype",
+    "index_dtype", "index_frequency"};
 
 /* ---- describing ---- */
 

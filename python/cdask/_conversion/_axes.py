@@ -16,6 +16,7 @@ from . import _labels
 from ._type_info import is_categorical
 
 NAMES, DTYPE, FREQUENCY = _abi.DK_COLUMNS_NAMES, _abi.DK_COLUMNS_DTYPE, _abi.DK_INDEX_FREQUENCY
+INDEX_DTYPE = _abi.DK_INDEX_DTYPE
 
 
 @functools.lru_cache(64)
@@ -84,8 +85,10 @@ def columns_of(frame: Any, labels: list[Any]) -> pd.Index:
     return columns.set_names([*names, *[None] * (columns.nlevels - len(names))]) if names else columns
 
 
-def with_frequency(thing: Any, frame: Any) -> Any:
-    """The computed `frame`, with the frequency of its index if that still holds."""
+def with_index_properties(thing: Any, frame: Any) -> Any:
+    """The computed `frame`, with the dtype of its index, and the frequency if that still holds."""
+    if isinstance(thing.index, pd.CategoricalIndex) and (dtype := property_of(frame, INDEX_DTYPE)):
+        thing.index = pd.Index(thing.index, dtype=dtype)
     if isinstance(thing.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and (frequency := property_of(frame, FREQUENCY)):
         with contextlib.suppress(Exception):  # a ValueError, or pytz's own for a day without midnight
             thing.index.freq = frequency

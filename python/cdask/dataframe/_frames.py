@@ -140,16 +140,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
         restore = restoring(self._frame, for_user=True)
         value = restore(value) if restore else value
         tell_of_strings(self, value.index)
-        if isinstance(value.index, pd.CategoricalIndex) and getattr(self, "_has_bins", False):
-            value = value.set_axis(pd.IntervalIndex(value.index, name=value.index.name))
-        return _axes.with_frequency(value, self._frame)
-
-    def _like(self, frame):
-        made = super()._like(frame)
-        for name in ("_has_bins",):
-            if hasattr(self, name):
-                setattr(made, name, getattr(self, name))
-        return made
+        return _axes.with_index_properties(value, self._frame)
 
     def _of_values(self, made):
         """What a function made of these values, as an object: other labels are an Index."""
@@ -294,9 +285,8 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
              SeriesBase, Rows):
     """A lazy column. Its operators, comparisons and reductions work like pandas'."""
 
-    # Whether the labels are intervals, which tables have as categories; which texts it was cut of, and how, if it
-    # has lists of their parts.
-    __slots__ = ("_has_bins", "_cut")
+    # Which texts it was cut of, and how, if it has lists of their parts.
+    __slots__ = ("_cut",)
     _partition_type, _accessors = pd.Series, {"cat", "dt", "str"}  # what partitions are computed to; attributes with methods
 
     @property

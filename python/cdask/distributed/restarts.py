@@ -27,7 +27,8 @@ class Restart:
         return is_misfit
 
     def run(self) -> None:
-        lazies, failed = dict(self.lazies), {}
+        lazies = dict(self.lazies)
+        failed: dict[Any, _replay.Misfit] = {}
         try:
             for future, lazy in lazies.items():
                 if handle := future._handle:

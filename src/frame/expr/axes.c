@@ -16,7 +16,7 @@ static bool shares_axis(const struct dk_expression *result, const struct dk_expr
 {
     if (!result->rows || !input->rows)
         return false;
-    if (property != DK_INDEX_FREQUENCY)
+    if (property == DK_COLUMNS_NAMES || property == DK_COLUMNS_DTYPE)
         return has_column_axis(result) && has_column_axis(input);
     return !input->rows->is_reduced && result->rows->index_type == input->rows->index_type &&
            (result->rows->index_origin == input->rows->index_origin ||

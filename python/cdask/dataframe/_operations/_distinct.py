@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _carried, _labels
+from ..._conversion import _axes, _carried, _labels
 from ..._conversion._dtypes import is_nullable
 from .._calls._arguments import label_list, refuse
 from .._expression._collections import Collection
@@ -194,8 +194,7 @@ class DistinctValues(Collection):
         if bins is not None:
             made = cut(self, bins, include_lowest=True).value_counts(sort, ascending, dropna)  # type: ignore[arg-type]
             made = (made / self.size).rename("proportion") if normalize else made  # type: ignore[attr-defined]
-            made._has_bins = True
-            return made
+            return _axes.with_property(made, _axes.INDEX_DTYPE, "interval")
         if split_out not in (True, False, None, 1):
             return self.value_counts(sort, ascending, dropna, normalize).repartition(npartitions=split_out)
         rows = as_key(self)

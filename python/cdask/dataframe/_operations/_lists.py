@@ -114,8 +114,8 @@ class Pieces(Method):
         super().__init__("str", name)
         self.keeps_rows, self.takes_batches = False, True
 
-    def __call__(self, texts: pd.Series, *args: Any, **kwargs: Any) -> pd.Series:
-        return super().__call__(texts, *args, **kwargs).astype(object).explode()
+    def __call__(self, thing: pd.Series, *args: Any, **kwargs: Any) -> pd.Series:
+        return super().__call__(thing, *args, **kwargs).astype(object).explode()
 
 
 class Taken:
