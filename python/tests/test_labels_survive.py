@@ -1,6 +1,7 @@
 """Labels of any hashable kind, and the names and dtypes of their axes, survive operations as they do in pandas."""
 import datetime
 import decimal
+import os
 import pickle
 import subprocess
 import sys
@@ -119,3 +120,24 @@ def test_the_frequency_stays_while_it_holds():
     lazy = dd.from_pandas(pd.DataFrame({"v": [1, 0, 1, 1]}, pd.date_range("2024", periods=4, freq="h")), npartitions=2)
     assert (lazy + 1).v.cumsum().persist().compute().index.freq == "h"
     assert lazy[lazy.v > 0].compute().index.freq is None
+
+
+@pytest.mark.parametrize("columns", [pd.Index([None, None, 1], dtype=object), pd.Index([float("nan"), float("nan"), 1])])
+def test_columns_with_missing_labels_keep_their_own_values(columns):
+    rows = rows_with(columns)
+    df = dd.from_pandas(rows, npartitions=2)
+    pd.testing.assert_frame_equal(df.drop(columns=1).compute(), rows.drop(columns=1))
+
+
+def test_none_stays_a_label_among_numbers():
+    df = dd.from_pandas(rows_with(pd.Index([None, 2, "w"], dtype=object)), npartitions=2).drop(columns="w")
+    assert list(df.columns) == list(df.compute().columns) == [None, 2]
+
+
+def test_a_frozenset_is_the_same_label_in_another_process():
+    label = frozenset("abcdefghijkl")
+    ours = dd.from_pandas(pd.DataFrame({label: [1]}), npartitions=1)
+    program = ("import pickle, sys, pandas as pd, cdask.dataframe as dd\n"
+               "pickle.dump(dd.from_pandas(pd.DataFrame({frozenset('abcdefghijkl'): [2]}), npartitions=1), sys.stdout.buffer)")
+    theirs = pickle.loads(subprocess.check_output([sys.executable, "-c", program], env={**os.environ, "PYTHONHASHSEED": "7"}))
+    assert dd.concat([ours, theirs]).compute().to_dict("list") == {label: [1, 2]}

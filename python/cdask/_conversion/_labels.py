@@ -62,12 +62,13 @@ def plain(label: Any) -> Any:
 
 def apart(labels: Iterable[Any]) -> list[Any]:
     """Labels for columns, as each of them has to have its own: those that are there several times are numbered."""
-    found = list(map(plain, labels))
+    # A NaN is found only by its identity.
+    found = [value_of("nan") if isinstance(label, float) and label != label else label for label in map(plain, labels)]
     if len(set(found)) == len(found):
         return found
     counts, seen = Counter(found), Counter[Any]()
     for i, label in enumerate(found):
-        if counts[label] > 1 and label is not None:
+        if counts[label] > 1:
             found[i] = numbered(label, seen[label])
             seen[label] += 1
     return found
@@ -152,9 +153,12 @@ def registered(label: Any) -> str:
     """The string of a label that is not written out. Other processes make the same one of an equal label."""
     if known := STRINGS.get((type(label), label)):
         return known
-    readable = re.sub(r"[\x00-\x04]", "?", str(label))
+    readable, exact = str(label), repr(label)
+    if isinstance(label, frozenset):  # each process has its own order
+        readable = exact = f"frozenset({{{', '.join(sorted(map(repr, label)))}}})"
+    readable = re.sub(r"[\x00-\x04]", "?", readable)
     for attempt in itertools.count():  # different labels may print alike
-        digest = hashlib.sha256(f"{type(label).__qualname__} {label!r} {attempt}".encode()).hexdigest()[:12]
+        digest = hashlib.sha256(f"{type(label).__qualname__} {exact} {attempt}".encode()).hexdigest()[:12]
         if REGISTERED.setdefault(string := f"{SCALAR}{readable}{DIGEST}{digest}", label) is label:
             break
     return STRINGS.setdefault((type(label), label), string)
@@ -244,7 +248,8 @@ def columns_of(labels: Sequence[Any], nlevels: int = 1) -> pd.Index:
     if all(isinstance(label, str) for label in labels):
         return index_of_strings(tuple(labels)).copy(deep=True)  # programs write to `columns.values`
     are_places = all(type(label) is int and label == i for i, label in enumerate(labels))
-    return pd.RangeIndex(len(labels)) if are_places else pd.Index(labels, tupleize_cols=False)
+    dtype = object if any(label is None for label in labels) else None  # pandas would make NaN of it
+    return pd.RangeIndex(len(labels)) if are_places else pd.Index(labels, dtype=dtype, tupleize_cols=False)
 
 
 def unnamed(index: Any) -> Any:
