@@ -141,3 +141,10 @@ def test_a_frozenset_is_the_same_label_in_another_process():
                "pickle.dump(dd.from_pandas(pd.DataFrame({frozenset('abcdefghijkl'): [2]}), npartitions=1), sys.stdout.buffer)")
     theirs = pickle.loads(subprocess.check_output([sys.executable, "-c", program], env={**os.environ, "PYTHONHASHSEED": "7"}))
     assert dd.concat([ours, theirs]).compute().to_dict("list") == {label: [1, 2]}
+
+
+@pytest.mark.parametrize("combine", [lambda a, b: lib(a).concat([a, b]), lambda a, b: a + b, lambda a, b: with_column(b, 1, 7)])
+def test_a_whole_float_is_the_label_of_its_integer(combine):
+    sides = rows_with([1, 2, 3]), rows_with([1.0, 2.0, 3.5])
+    found = combine(*(dd.from_pandas(one, npartitions=2) for one in sides)).compute()
+    pd.testing.assert_frame_equal(found, combine(*sides), check_dtype=False)

@@ -52,9 +52,20 @@ static struct word scalar_shown(struct word label)
     return skip(label, 1);
 }
 
+/* A whole float is the same label as its integer. */
+static struct word without_fraction(const char *scalar)
+{
+    struct word bytes = bytes_of(scalar);
+    if (bytes.nbytes > 2 && strcmp(scalar + bytes.nbytes - 2, ".0") == 0)
+        bytes.nbytes -= 2;
+    return bytes;
+}
+
 bool label_equal(const char *a, const char *b)
 {
-    return a && b ? strcmp(a, b) == 0 : a == b;
+    if (!a || !b)
+        return a == b;
+    return *a == SCALAR ? word_equal(without_fraction(a), without_fraction(b)) : strcmp(a, b) == 0;
 }
 
 bool label_is_tuple(const char *label)

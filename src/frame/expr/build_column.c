@@ -32,7 +32,7 @@ int32_t column_find(dk_frame frame, const char *name)
 {
     const struct dk_expression *expression = frame.expression;
     for (int32_t i = 0; i < expression->ncolumns; i++) {
-        if (expression->names[i] && strcmp(expression->names[i], name) == 0)
+        if (label_equal(expression->names[i], name))
             return i;
     }
     return -1;

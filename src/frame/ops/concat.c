@@ -87,7 +87,7 @@ static int32_t find_in(const struct concat *concat, int32_t frame, int32_t colum
 static bool is_wanted(const struct concat *concat, const char *name)
 {
     for (int32_t i = 0; i < concat->ncolumns; i++) {
-        if (strcmp(concat->names[i], name) == 0)
+        if (label_equal(concat->names[i], name))
             return false;
     }
     for (int32_t i = 0; concat->options->inner && i < concat->count; i++) {
