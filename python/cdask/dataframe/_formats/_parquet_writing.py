@@ -68,7 +68,8 @@ def column_indexes(labels: list[Any], name: Any) -> list[str]:
         return []
     import pyarrow as pa  # which takes a while
     like = pd.Index(labels, name=name, tupleize_cols=False)[:0]
-    noted = pa.Schema.from_pandas(pd.DataFrame(columns=like.astype("str") if like.dtype == object else like)).pandas_metadata
+    # pyarrow cannot open a file that notes periods or intervals here, and reads "False" as True.
+    noted = pa.Schema.from_pandas(pd.DataFrame(columns=like.astype("str") if like.dtype.kind in "Ob" else like)).pandas_metadata
     return [COLUMN_INDEXES, json.dumps(noted["column_indexes"])]
 
 
