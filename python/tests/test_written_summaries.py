@@ -17,3 +17,19 @@ def test_pandas_reads_the_labels_of_a_pivot_table_from_parquet(tmp_path, across,
     found = pd.read_parquet(tmp_path)
     assert list(map(str, found.columns)) == list(map(str, ROWS[across]))
     assert found.to_numpy().tolist() == [[1.5, 0], [0, 2.5]]
+
+
+@pytest.mark.parametrize("summary", [
+    lambda df: df[["sold", "kept"]].sum(), lambda df: df.day.describe(),
+    lambda df: df.pivot_table(index="shop", columns="open", values=["sold", "kept"])], ids=["sum", "describe", "pivot"])
+def test_a_summary_is_written_by_the_call_and_only_once(tmp_path, summary):
+    lazy, path = summary(dd.from_pandas(ROWS, npartitions=2)), tmp_path / "out.csv"
+    wanted = lazy.compute().to_csv()
+    later = lazy.to_csv(path, mode="a", compute=False)
+    assert not path.exists()
+    done = lazy.to_csv(path, mode="a", single_file=True)
+    assert path.read_text() == wanted
+    done.compute()
+    later.compute()
+    assert path.read_text() == wanted * 2
+    assert lazy.to_csv().compute() == wanted

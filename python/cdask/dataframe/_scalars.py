@@ -24,6 +24,7 @@ from ._operations._concat import concat
 from ._operations._foreign import Foreign
 from ._operations._operators import Operators
 from ._operations._reduced import rows_of
+from ._support._mixed import WRITERS, written
 
 
 def rounded(value, decimals):
@@ -224,7 +225,8 @@ class Row(RowBase, Foreign, Operators):
         if not name.startswith("_") and name in self._names() and not hasattr(pd.Series, name):
             return self[name]
         if not name.startswith("_") and callable(getattr(pd.Series, name, None)):
-            return functools.partial(delayed(Method(None, name)), self)  # pandas has the values at once
+            method = functools.partial(delayed(Method(None, name)), self)  # pandas has the values at once
+            return functools.partial(written, method) if name in WRITERS else method
         if name in ("shape", "size", "empty") and name not in self._names():
             return getattr(self.index, name)
         if name in ("loc", "iloc", "at", "iat") and name not in self._names() and has_one_dtype(self):

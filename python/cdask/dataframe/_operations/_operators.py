@@ -27,6 +27,7 @@ from .._functions._checked_method import CheckedMethod
 from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
+from .._support._mixed import DelayedTable
 from .._types._categories import is_ordered
 from ._dask_collections import is_dask_array
 from ._from_array import beside as beside_blocks
@@ -231,7 +232,8 @@ def or_by_pandas(operation, method):
 
     @functools.wraps(method)
     def either(self, other, *args, **kwargs):
-        if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
+        is_delayed = type(other) in (Delayed, DelayedTable)
+        if is_delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         if is_comparison and type(other) is not str and any(map(has_mixed_categories, self._types())):
             if (made := by_pandas(operation, self, other, args, kwargs)) is not None:

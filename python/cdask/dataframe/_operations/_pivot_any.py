@@ -7,6 +7,7 @@ import pandas as pd
 
 from ..._conversion import _labels
 from ...delayed import delayed
+from .._support._mixed import DelayedTable
 
 
 def tabulated(rows: pd.DataFrame, options: dict[str, Any]) -> pd.DataFrame:
@@ -36,4 +37,4 @@ def pivoted(df: Any, index: list[Any], columns: list[Any], values: Any, aggfunc:
         return by_rows_only(df, index, functions, fill_value, options["observed"])
     given = {"index": index, "columns": columns, "values": wanted if isinstance(values, list) else values, "aggfunc": aggfunc,
              "fill_value": fill_value, **options}
-    return delayed(tabulated)(df[list(dict.fromkeys([*index, *columns, *wanted]))], given)
+    return DelayedTable(delayed(tabulated)(df[list(dict.fromkeys([*index, *columns, *wanted]))], given))

@@ -1,15 +1,38 @@
 """Tables whose columns have values of several types, such as describe() makes of times: counts, and times."""
 from __future__ import annotations
 
+import functools
 from typing import Any
 
 import pandas as pd
 
 from ..._support._shown import structure_of, well_formed
-from ...delayed import Delayed
+from ...delayed import Delayed, delayed
+
+WRITERS = ("to_csv", "to_json", "to_parquet", "to_feather", "to_orc", "to_hdf", "to_sql")
 
 
-class Mixed(Delayed):
+def written(method: Any, /, *args: Any, compute: bool = True, single_file: bool = True, **kwargs: Any) -> Any:
+    """Calls a delayed writer of pandas now, as nobody computes the result of Dask's. That result can still be computed.
+    pandas always writes a single file."""
+    call = method(*args, **kwargs)
+    return delayed(call.compute()) if compute else call
+
+
+class DelayedTable(Delayed):
+    """A delayed pandas object where Dask has a dataframe or a series."""
+
+    __slots__ = ()
+
+    def __init__(self, made: Delayed) -> None:
+        self._handle, self._label, self._nout = made._handle, made._label, made._nout
+
+    def __getattr__(self, name: str) -> Any:
+        found = super().__getattr__(name)
+        return functools.partial(written, found) if name in WRITERS else found
+
+
+class Mixed(DelayedTable):
     """A DataFrame or Series of pandas that has not been computed yet. As of any delayed object, its methods and items are delayed
     objects, too. It shows its columns, and has a length."""
 
@@ -18,7 +41,7 @@ class Mixed(Delayed):
 
     def __init__(self, made: Delayed, like: pd.DataFrame | pd.Series) -> None:
         """`like` is an example with the same columns."""
-        self._handle, self._label, self._nout = made._handle, made._label, made._nout
+        super().__init__(made)
         self._like = like
 
     def __len__(self) -> int:
