@@ -68,8 +68,9 @@ def column_indexes(labels: list[Any], name: Any) -> list[str]:
         return []
     import pyarrow as pa  # which takes a while
     like = pd.Index(labels, name=name, tupleize_cols=False)[:0]
-    # pyarrow cannot open a file that notes periods or intervals here, and reads "False" as True.
-    noted = pa.Schema.from_pandas(pd.DataFrame(columns=like.astype("str") if like.dtype.kind in "Ob" else like)).pandas_metadata
+    # pyarrow cannot restore other types from the library's names: it refuses the file, or reads "False" as True.
+    is_restored = isinstance(like.dtype, np.dtype) and like.dtype.kind in "iufM"
+    noted = pa.Schema.from_pandas(pd.DataFrame(columns=like if is_restored else like.astype("str"))).pandas_metadata
     return [COLUMN_INDEXES, json.dumps(noted["column_indexes"])]
 
 
