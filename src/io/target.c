@@ -5,6 +5,7 @@
 
 #include "base/plain.h"
 #include "column/kernels/cast/category.h"
+#include "column/levels.h"
 #include "column/verify.h"
 #include "io/csv.h"
 #include "io/last_line.h"
@@ -116,6 +117,26 @@ static dk_status finish_encoding(enum text_codec codec, dk_status status, struct
     return status;
 }
 
+/* category_plain_table(), also for the levels of the index. */
+static dk_status plain_rows(dk_table *rows, dk_table **out)
+{
+    bool has_categories = false;
+    for (int32_t i = 0; i < rows->index_fields.nlevels; i++)
+        has_categories |= type_plain(rows->index_fields.levels[i].type) == DK_CATEGORY;
+    if (!has_categories)
+        return category_plain_table(rows, out);
+    dk_table *spread = NULL, *plain = NULL;
+    DK_TRY(levels_spread(rows, NULL, false, &spread, NULL));
+    dk_status status = category_plain_table(spread, &plain);
+    if (status == DK_OK && plain == spread)
+        *out = dk_table_ref(rows);
+    else if (status == DK_OK)
+        status = levels_gather(plain, rows->index_fields.nlevels, out);
+    dk_table_unref(plain);
+    dk_table_unref(spread);
+    return status;
+}
+
 dk_status target_encode(const struct target_type *type, const char *path, dk_table *rows,
                         const dk_file_options *options, struct encoding_hints hints,
                         struct encoded *out, dk_error *err)
@@ -128,7 +149,7 @@ dk_status target_encode(const struct target_type *type, const char *path, dk_tab
     if (status == DK_OK && type->keeps_categories)
         plain = dk_table_ref(shown ? shown : rows);
     else if (status == DK_OK)
-        status = category_plain_table(shown ? shown : rows, &plain);
+        status = plain_rows(shown ? shown : rows, &plain);
     if (status == DK_OK)
         status = table_window(plain, 0, 0, &out->schema);
     status = status == DK_OK ? type->encode(plain, options, out, err) : error_nomem(err);
