@@ -82,18 +82,31 @@ static dk_status make_days(struct column **column)
     return column_annotate(column, DATE32_TYPE);
 }
 
+/* Whether column `i` has dates; the index comes last. `nullables` does not mark the values of
+ * categories, which bring their type along. */
+static bool is_dates(const dk_table *table, int32_t i, struct word nullables)
+{
+    const struct column *column = i < table->ncolumns ? table->columns[i] : table->index;
+    return ((size_t)i < nullables.nbytes && strchr("dD", nullables.bytes[i])) ||
+           (column && type_is_date(column->view.type));
+}
+
 static dk_status find_dates(struct parquet_columns *columns, const char *nullables)
 {
     dk_table *given = columns->table, *copy = NULL;
-    if (!nullables || !strpbrk(nullables, "dD"))
+    struct word marks = {nullables, nullables ? strlen(nullables) : 0};
+    int32_t first = 0;
+    while (first <= given->ncolumns && !is_dates(given, first, marks))
+        first++;
+    if (first > given->ncolumns)
         return DK_OK;
     DK_TRY(table_new_indexed(given->memory, given->nrows, given->ncolumns,
                              (const char *const *)given->names, given->columns, given->index_fields,
                              given->index, given->is_series, &copy));
     dk_table_unref(given);
     columns->table = copy;
-    for (int32_t i = 0; i <= copy->ncolumns && nullables[i]; i++)
-        if (strchr("dD", nullables[i]))
+    for (int32_t i = first; i <= copy->ncolumns; i++)
+        if (is_dates(copy, i, marks))
             DK_TRY(make_days(i < copy->ncolumns ? &copy->columns[i] : &copy->index));
     return DK_OK;
 }

@@ -267,6 +267,18 @@ def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
     return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
 
 
+def with_string_categories(table: pa.Table) -> pa.Table:
+    """Parquet has no dictionaries of intervals or periods. They get the strings that the library writes."""
+    for i, field in enumerate(table.schema):
+        if pa.types.is_dictionary(field.type) and isinstance(field.type.value_type, pa.ExtensionType):
+            column = table.column(i).combine_chunks()
+            categories = field.type.value_type.to_pandas_dtype().__from_arrow__(column.dictionary)
+            strings = pa.array(map(str, categories), pa.string())
+            column = pa.DictionaryArray.from_arrays(column.indices, strings, ordered=field.type.ordered)
+            table = table.set_column(i, field.with_type(column.type), column)
+    return table
+
+
 def schema_of(path: bytes) -> pa.Schema:
     from pyarrow import parquet
     with open_file(os.fsdecode(path)) as file:
@@ -286,7 +298,7 @@ class ParquetEncoder(ArrowEncoder):
         return self.conformed(*arguments) if isinstance(arguments[0], bytes) else super().run(arguments)
 
     def encode(self, part: Any, piece: Piece) -> bytes:
-        table = self.table_of(part)
+        table = with_string_categories(self.table_of(part))
         if self.stored:
             table = with_plain_notes(with_stored_types(table, self.stored), [name in self.stored for name in table.column_names])
         notes = {**self.metadata, **table.schema.metadata, **dict(zip(piece.metadata[::2], piece.metadata[1::2]))}
