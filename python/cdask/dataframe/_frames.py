@@ -417,7 +417,7 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
         DataFrame
         """
         name = self.name if name is None else name
-        return side_by_side([self], [0 if name in (None, "") else name])
+        return side_by_side([self], [0 if name is None else name])
 
     def __getitem__(self, key):
         if isinstance(key, _outputs.Array):

@@ -7,7 +7,8 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _axes, _labels
+from ..._binding._warnings import advise
+from ..._conversion import _axes, _carried, _labels
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
 from .._calls._arguments import refuse
 from .._calls._same_rows import columns_of, side_by_side
@@ -72,6 +73,11 @@ def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
 def names_arrow_type(dtypes: Any) -> bool:
     listed = dtypes if pd.api.types.is_list_like(dtypes) else [dtypes]
     return any(one is pd.ArrowDtype or isinstance(dtype_of_name(one), pd.ArrowDtype) for one in listed)
+
+
+def names_intervals(dtypes: Any) -> bool:
+    listed = dtypes if pd.api.types.is_list_like(dtypes) else [dtypes]
+    return any(one is pd.IntervalDtype or one is pd.Interval or pd.IntervalDtype.is_dtype(one) for one in listed)
 
 
 def with_own_strings(dtypes: Any) -> Any:
@@ -215,6 +221,9 @@ class Columns(Collection):
         rows: Any = self
         include, exclude = (list(one) if pd.api.types.is_iterator(one) else one for one in (include, exclude))
         names = rows._names()
+        if (names_intervals(include) or names_intervals(exclude)) and any(map(_carried.is_any, rows._types())):
+            advise("select_dtypes: columns of intervals have the dtype object, so an interval dtype matches none. "
+                   "Select or drop them by name")
         example = rows._example().set_axis(range(len(names)), axis=1)
         if names_arrow_type(include) or names_arrow_type(exclude):  # which `dtypes` does not show
             for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):
