@@ -10,7 +10,7 @@ ROWS = pd.DataFrame({"shop": ["a", "b"], "sold": [1.5, 2.5], "kept": [3.0, 4.0],
                      "zoned": pd.date_range("2024-01-01", periods=2, tz="Asia/Tokyo")})
 
 
-@pytest.mark.parametrize("compression", ["snappy"])
+@pytest.mark.parametrize("compression", ["snappy", "brotli"])
 @pytest.mark.parametrize("across", ["month", "band", "open", "wait", "zoned"])
 def test_pandas_reads_the_labels_of_a_pivot_table_from_parquet(tmp_path, across, compression):
     table = dd.from_pandas(ROWS, npartitions=2).pivot_table(index="shop", columns=across, values="sold", fill_value=0)
@@ -34,3 +34,9 @@ def test_a_summary_is_written_by_the_call_and_only_once(tmp_path, summary):
     later.compute()
     assert path.read_text() == wanted * 2
     assert lazy.to_csv().compute() == wanted
+
+
+def test_a_string_names_the_column_of_a_period():
+    table = dd.from_pandas(ROWS).pivot_table(index="shop", columns="month", values="sold")
+    assert list(table.drop(columns="2024-01").columns) == [ROWS.month[1]]
+    assert list(table.rename(columns={"2024-01": "first"}).columns) == ["first", ROWS.month[1]]

@@ -12,7 +12,7 @@ import hashlib
 import itertools
 import re
 from collections import Counter
-from collections.abc import Container, Hashable, Iterable, Sequence
+from collections.abc import Collection, Hashable, Iterable, Sequence
 from numbers import Integral, Real
 from typing import TYPE_CHECKING, Any
 
@@ -282,10 +282,13 @@ def below(key: Any, known: Iterable[Any]) -> dict[Any, tuple]:
     return {one: one[len(first):] for one in known if isinstance(one, tuple) and one[:len(first)] == first}
 
 
-def meant(label: Any, known: Container[Any]) -> Any:
-    """The label that somebody means: "0" is the number 0 where only that is known, as for df["0"]."""
-    is_text = isinstance(label, str) and label not in known and label.isdecimal()
-    return int(label) if is_text and int(label) in known else label
+def meant(label: Any, known: Collection[Any]) -> Any:
+    """The label that somebody means: "0" is the number 0 where only that is known, as for df["0"], and "2024-01" that period."""
+    if not isinstance(label, str) or label in known:
+        return label
+    if label.isdecimal() and int(label) in known:
+        return int(label)
+    return next((one for one in known if (type(one), one) in STRINGS and str(one) == label), label) if STRINGS else label
 
 
 def shown(text: str) -> str:

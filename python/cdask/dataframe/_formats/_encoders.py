@@ -233,6 +233,9 @@ class ArrowEncoder(MapEncoder):
     def table_of(self, part: Any) -> pa.Table:
         """The library gives a RangeIndex where no index is to be written."""
         rows = with_intervals(part.to_frame() if isinstance(part, pd.Series) else part, self.objects)
+        if rows.columns.inferred_type in ("period", "interval", "timedelta64", "categorical", "boolean"):
+            # pyarrow cannot restore such labels: it refuses the file, or reads "False" as True.
+            rows = rows.set_axis(pd.Index(list(map(str, rows.columns)), name=rows.columns.name), axis=1)
         table = table_beside_keys(rows, [name for name in rows.index.names if name in self.names and name not in rows.columns])
         declared = [*(self.columns.get(name) for name in table.column_names[:rows.shape[1]]), *self.levels]
         for i, (field, of) in enumerate(zip(table.schema, declared)):
