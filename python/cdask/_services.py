@@ -148,7 +148,7 @@ def _raise_storage_error(task: Any, args: Any, nargs: int, result: Any, error: A
 
 @_abi.dk_function
 def _host_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
-    """A worker's thread stays in this call, so the interpreter need not make a state of the thread for each task."""
+    """A thread that runs tasks stays in this call, so the interpreter keeps its state of the thread from task to task."""
     if nargs:
         _abi.dk_thread_run(args[0])
     return _abi.DK_OK

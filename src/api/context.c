@@ -78,6 +78,7 @@ static dk_status fill(dk_context *dk, const dk_options *options, dk_error *err)
     if (!dk->threads)
         return error_nomem(err);
     thread_pool_init(dk->threads);
+    dk->threads->host = dk;
     DK_TRY(choose_scheduler(dk, options, err));
     DK_TRY(choose_workers(dk, options, err));
     DK_TRY(choose_fork_hooks(dk, options, err));

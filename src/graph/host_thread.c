@@ -32,10 +32,20 @@ void dk_thread_run(dk_value work)
     run_once(dk_value_as_object(work, &work_type));
 }
 
+static const struct function *find_host(dk_context *dk)
+{
+    return dk ? registry_find(&dk->registry, "python.thread") : NULL;
+}
+
+bool host_thread_is_wanted(dk_context *dk)
+{
+    return find_host(dk) != NULL;
+}
+
 void host_thread_run(dk_context *dk, void (*run)(void *self), void *self)
 {
     struct work work = {run, self, false};
-    const struct function *host = dk ? registry_find(&dk->registry, "python.thread") : NULL;
+    const struct function *host = find_host(dk);
     dk_value argument, result = dk_value_null();
     if (host && value_object(dk->memory, &work_type, &work, &argument) == DK_OK) {
         dk_task task = {.context = dk, .function = host};

@@ -3,8 +3,12 @@
 #ifndef GRAPH_HOST_THREAD_H
 #define GRAPH_HOST_THREAD_H
 
+#include <stdbool.h>
+
 #include <cdask/context.h>
 
+/* Whether `dk`, which may be NULL, has an interpreter. */
+bool host_thread_is_wanted(dk_context *dk);
 /* Calls `run` once in this thread: through the interpreter, if `dk` has one. `dk` may be NULL. */
 void host_thread_run(dk_context *dk, void (*run)(void *self), void *self);
 /* Tells the interpreter that this thread has run its last task, so that it frees what it keeps for

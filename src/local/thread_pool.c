@@ -2,6 +2,7 @@
 
 #include "base/thread.h"
 #include "base/time.h"
+#include "graph/host_thread.h"
 #include "platform/waiting.h"
 
 #define IDLE_NS     INT64_C(1000000000)
@@ -89,12 +90,9 @@ static void run_job(struct thread_pool *pool, struct thread_job *job)
 
 /* ---- calls ---- */
 
-static void *serve_jobs(void *self)
+/* Lets go of the lock. */
+static void leave_pool(struct thread_pool *pool)
 {
-    struct thread_pool *pool = self;
-    pthread_mutex_lock(&pool->lock);
-    for (struct thread_job *job; (job = wait_for_job(pool));)
-        run_job(pool, job);
     bool joins = pool->has_unjoined;
     pthread_t earlier = pool->unjoined;
     pool->has_unjoined = true;
@@ -105,6 +103,34 @@ static void *serve_jobs(void *self)
     pthread_mutex_unlock(&pool->lock);
     if (joins)
         pthread_join(earlier, NULL);
+}
+
+static void serve_in_host(void *self)
+{
+    struct thread_pool *pool = self;
+    pthread_mutex_lock(&pool->lock);
+    for (struct thread_job *job; (job = wait_for_job(pool));)
+        run_job(pool, job);
+    leave_pool(pool);
+}
+
+/* Once tasks can call an interpreter, the thread has one state there until it ends. Libraries keep
+ * pointers to their thread-local objects, which would be freed after each task. */
+static void *serve_jobs(void *self)
+{
+    struct thread_pool *pool = self;
+    pthread_mutex_lock(&pool->lock);
+    while (wait_for_job(pool)) {
+        pthread_mutex_unlock(&pool->lock);
+        if (host_thread_is_wanted(pool->host)) {
+            host_thread_run(pool->host, serve_in_host, pool);
+            return NULL;
+        }
+        pthread_mutex_lock(&pool->lock);
+        if (pool->jobs)
+            run_job(pool, pool->jobs);
+    }
+    leave_pool(pool);
     return NULL;
 }
 
@@ -171,6 +197,9 @@ void thread_pool_hold(struct thread_pool *pool)
 void thread_pool_let_go(struct thread_pool *pool, bool is_child)
 {
     pthread_mutex_unlock(&pool->lock);
-    if (is_child)
+    if (is_child) {
+        dk_context *host = pool->host;
         thread_pool_init(pool);
+        pool->host = host;
+    }
 }

@@ -20,6 +20,7 @@ struct thread_job {
 };
 
 struct thread_pool {
+    struct dk_context *host; /* for graph/host_thread.h; may be NULL */
     pthread_mutex_t lock;
     pthread_cond_t queued; /* for idle threads */
     pthread_cond_t ended;  /* a job, or a thread */
