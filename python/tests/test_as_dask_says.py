@@ -19,9 +19,10 @@ def test_labels_know_their_distance():
     for data in (DATA, DATA.set_index(pd.timedelta_range("1h", periods=4, freq="h"))):
         rows = dd.from_pandas(data, npartitions=2)
         dd.assert_eq(rows.index.shift(2), data.index.shift(2))
-        rows["z"] = 1  # is another dataframe from then on
+        rows["z"] = 1
+        dd.assert_eq(rows.index.shift(2), data.index.shift(2))
         with pytest.raises(TypeError, match="needs freq"):
-            rows.index.shift(2)
+            rows.reset_index().set_index(data.index.name or "index").index.shift(2)
 
 
 def test_counts_are_ints():
