@@ -565,6 +565,7 @@ dk_frame dk_size(dk_frame x);
 dk_frame dk_aggregate(dk_frame x, const char *name);
 dk_frame dk_index(dk_frame frame);
 dk_frame dk_index_level(dk_frame frame, int32_t i);
+dk_frame dk_multi_index(dk_frame keys, const dk_frame *levels, size_t nlevels);
 dk_frame dk_partitions(dk_frame frame, const int32_t *numbers, size_t count);
 dk_frame dk_limit(dk_frame frame, int64_t n, int32_t npartitions);
 dk_frame dk_repartition(dk_frame frame, int32_t npartitions);
@@ -594,6 +595,14 @@ typedef enum dk_nulls {
     DK_NULLS_ALL = 3,
 } dk_nulls;
 dk_nulls dk_frame_column_nulls(dk_frame frame, int32_t i);
+typedef enum dk_axis_property {
+    DK_COLUMNS_NAMES = 0,
+    DK_COLUMNS_DTYPE = 1,
+    DK_INDEX_DTYPE = 2,
+    DK_INDEX_FREQUENCY = 3,
+} dk_axis_property;
+dk_frame dk_with_axis_property(dk_frame frame, dk_axis_property property, const char *value);
+const char *dk_frame_axis_property(dk_frame frame, dk_axis_property property);
 int32_t dk_frame_index_nlevels(dk_frame frame);
 const char *dk_frame_index_name(dk_frame frame);
 dk_type dk_frame_index_type(dk_frame frame);
@@ -1236,3 +1245,46 @@ dk_frame dk_binary(dk_context *dk, const void *bytes, size_t nbytes);
 dk_type dk_table_logical_type(const dk_table *table, int32_t column);
 size_t dk_table_decimal(const dk_table *table, int32_t column, int64_t row, char *out);
 dk_status dk_table_with_type(dk_table *table, int32_t column, const char *type, dk_table **out, dk_error *err);
+typedef enum dk_type_id {
+    DK_ID_UNKNOWN = 0,
+    DK_ID_BOOL = 1,
+    DK_ID_NUMBER = 2,
+    DK_ID_STRING = 3,
+    DK_ID_CATEGORY = 4,
+    DK_ID_TIMESTAMP = 5,
+    DK_ID_DURATION = 6,
+    DK_ID_DATE = 7,
+    DK_ID_WIDE_TIME = 8,
+    DK_ID_TIME_OF_DAY = 9,
+    DK_ID_BYTES = 10,
+    DK_ID_DECIMAL = 11,
+    DK_ID_PERIOD = 12,
+    DK_ID_NESTED = 13,
+    DK_ID_OBJECT = 14,
+    DK_ID_EXTENSION = 15,
+} dk_type_id;
+typedef enum dk_backend {
+    DK_BACKEND_NUMPY = 0,
+    DK_BACKEND_NULLABLE = 1,
+    DK_BACKEND_ARROW = 2,
+} dk_backend;
+typedef struct dk_type_info {
+    dk_type_id id;
+    dk_backend backend;
+    dk_type marked;
+    dk_type unmarked;
+    const void *parameters;
+    size_t nbytes;
+    uint64_t digest;
+    bool is_declared;
+    uint64_t reserved[4];
+} dk_type_info;
+void dk_type_describe(dk_context *dk, dk_type type, dk_type_info *out);
+dk_status dk_type_make(dk_context *dk, dk_type_id id, const void *parameters, size_t nbytes, dk_type *out, dk_error *err);
+typedef enum dk_categories {
+    DK_CATEGORIES_RECODED = 0,
+    DK_CATEGORIES_PRESENT = 1,
+    DK_CATEGORIES_DECLARED = 2,
+} dk_categories;
+dk_frame dk_with_categories(dk_frame series, const dk_table *like, dk_categories how);
+dk_status dk_type_categories(dk_context *dk, dk_type type, dk_table **out, dk_error *err);
