@@ -1,4 +1,7 @@
 """Integers do not wrap around where only computing shows their nulls. Without a null they wrap as in pandas."""
+import pickle
+import queue
+
 import pandas as pd
 import pyarrow as pa
 import pytest
@@ -60,9 +63,20 @@ def test_products_with_known_nulls(call):
         call(from_arrow(rows_of(LARGE, None), None)).compute()
 
 
-def test_overflow_after_filling_is_warned_of(tmp_path):
+@pytest.mark.parametrize("call", [*CALLS.values(), lambda df: df.n.mul(df.n, fill_value=1),
+                                  lambda df: df.assign(m=df.n).sum(axis=1)])
+def test_an_overflow_after_filling_is_warned_of(tmp_path, call):
     with pytest.warns(UserWarning, match="wrapped around"):
+        call(from_csv(rows_of(LARGE, None), tmp_path).fillna(1)).compute()
+
+
+@pytest.mark.parametrize("package", ["cdask.distributed", "distributed"])
+def test_the_warning_of_a_worker_reaches_the_client(tmp_path, package):
+    events = queue.Queue()
+    with pytest.importorskip(package).Client(n_workers=1, processes=False, dashboard_address=None) as client:
+        client.subscribe_topic("warn", events.put)
         (from_csv(rows_of(LARGE, None), tmp_path).n.fillna(0) * 4).compute()
+        assert "wrapped around" in pickle.loads(events.get(timeout=60)[1]["message"])
 
 
 def test_narrow_quotients():

@@ -4,7 +4,7 @@ import os
 import sys
 import threading
 import warnings
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from types import TracebackType
 from typing import ClassVar
 
@@ -24,6 +24,9 @@ class Told:
     _running: ClassVar[list["Told"]] = []
     _of_thread = threading.local()
 
+    def __init__(self, warn: Callable[..., None] | None = None) -> None:
+        self.warn, self.pid = warn or warnings.warn, os.getpid()
+
     def __enter__(self) -> None:
         self.texts: list[str] = []
         self.outer = self.innermost()
@@ -37,7 +40,7 @@ class Told:
         if self.texts:
             from .._support._data_warning import DataWarning
         for text in self.texts:
-            warnings.warn(_advice.in_python(text), DataWarning, stacklevel=_callers_level())
+            self.warn(_advice.in_python(text), DataWarning, stacklevel=_callers_level())
 
     @classmethod
     def innermost(cls) -> "Told | None":
@@ -58,7 +61,10 @@ class Told:
     def take(cls, _: int | None, text: bytes) -> None:
         """Notes a warning. The library calls this in any thread."""
         told = cls.innermost() or next(iter(cls._running), None)
-        if told:
+        if told and told.pid != os.getpid():  # a forked worker never leaves the block
+            with contextlib.suppress(Warning):
+                tell_of_data(_advice.in_python(text.decode(errors="replace")))
+        elif told:
             told.texts.append(text.decode(errors="replace"))
 
 

@@ -46,7 +46,7 @@ def enter(build: str, verb: str, *arguments: Any) -> Any:
     _tasks.begin()
     prepare_worker()
     try:
-        with Told():
+        with Told(getattr(sys.modules.get("distributed"), "warn", None)):
             return VERBS[verb](*map(arrived, arguments))
     except _tasks.Reschedule:
         if "distributed" in sys.modules:

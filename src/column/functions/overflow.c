@@ -34,6 +34,8 @@ static double magnitude_of(const struct view *view)
 
 static double approximate(const struct column_function *function, double x, double y)
 {
+    if (function->id == FUNCTION_WITH_ESTIMATE)
+        return y;
     if (function->id == FUNCTION_NEG)
         return -y;
     if (function->op == OP_ADD || function->op == OP_SUB)
@@ -57,9 +59,9 @@ dk_status overflow_check(const struct column_function *function, const struct vi
         for (int64_t i = 0; i < n; i++)
             if (fabs(approximate(function, x[i], y[i]) - made[i]) > tolerance &&
                 view_is_valid(results, start + i))
-                return error_set(err, DK_EOVERFLOW,
-                                 "%g %s %g does not fit %s, and " OVERFLOW_ADVICE, x[i],
-                                 function->symbol, y[i], dk_type_name(results->type));
+                return error_set(
+                    err, DK_EOVERFLOW, "%g %s %g does not fit %s, and " OVERFLOW_ADVICE, x[i],
+                    function->symbol ? function->symbol : "for", y[i], dk_type_name(results->type));
     }
     return DK_OK;
 }
@@ -79,10 +81,11 @@ dk_status overflow_total_kernel(const struct column_function *function,
     const struct view *totals = inputs[0];
     const double *estimates = inputs[1]->data;
     double made[BLOCK_ROWS], tolerance = tolerance_of(totals->type);
-    (void)function, (void)ninputs;
+    (void)ninputs;
+    bool checks = function->id != FUNCTION_WITH_ESTIMATE;
     if (inputs[1]->nrows != totals->nrows)
         return error_set(err, DK_EALIGN, "checked_total needs an estimate for each integer");
-    for (int64_t start = 0; start < totals->nrows; start += BLOCK_ROWS) {
+    for (int64_t start = 0; checks && start < totals->nrows; start += BLOCK_ROWS) {
         int64_t n = totals->nrows - start < BLOCK_ROWS ? totals->nrows - start : BLOCK_ROWS;
         load_doubles(totals, start, n, made);
         for (int64_t i = 0; i < n; i++)

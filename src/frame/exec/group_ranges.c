@@ -23,6 +23,7 @@ void group_tables_drop(struct group_tables *tables)
 
 /* The rows of a share: those of tables of groups come first. */
 struct range_rows {
+    const dk_task *task;
     const struct program *program;
     const struct sink *sink;
     struct memory *memory;
@@ -205,7 +206,7 @@ static dk_status merge_rows(const struct range_rows *rows, int64_t start, int64_
     if (status == DK_OK && nrows)
         status = feed_step(rows, start, nrows, numbers, parts, groups, err);
     if (status == DK_OK)
-        status = pass_groups_table(rows->program, rows->sink, groups, out, err);
+        status = pass_groups_table(rows->program, rows->sink, groups, rows->task, out, err);
     groups_free(groups);
     memory_free(rows->memory, rows_room, rows_nbytes);
     memory_free(rows->memory, numbers, numbers_nbytes);
@@ -223,8 +224,7 @@ static int64_t end_of_step(const struct range_rows *rows, int64_t start)
 }
 
 /* Appends the tables of the groups of sorted rows. */
-static dk_status merge_steps(const struct range_rows *rows, const dk_task *task,
-                             struct group_tables *out, dk_error *err)
+static dk_status merge_steps(const struct range_rows *rows, struct group_tables *out, dk_error *err)
 {
     size_t capacity = out->count + (size_t)(rows->nrows / STEP_ROWS) + 1;
     dk_table **all =
@@ -236,7 +236,7 @@ static dk_status merge_steps(const struct range_rows *rows, const dk_task *task,
     int64_t start = 0;
     do {
         int64_t stop = end_of_step(rows, start);
-        if (dk_task_is_cancelled(task))
+        if (dk_task_is_cancelled(rows->task))
             return error_set(err, DK_ECANCELED, "the computation was cancelled");
         DK_TRY(merge_rows(rows, start, stop - start, &out->all[out->count], err));
         out->count++;
@@ -273,7 +273,8 @@ dk_status merge_range(const struct program *program, const struct sink *sink,
     if (status == DK_OK && nranges > 1)
         status = origins_sort(&origins, number, nshares, err);
     for (int64_t i = 0; i < nranges && status == DK_OK; i++) {
-        struct range_rows rows = {.program = program,
+        struct range_rows rows = {.task = task,
+                                  .program = program,
                                   .sink = sink,
                                   .memory = partials->memory,
                                   .lists = &origins.lists.lists};
@@ -281,7 +282,7 @@ dk_status merge_range(const struct program *program, const struct sink *sink,
         if (status == DK_OK)
             status = collect_rows(&origins, &rows, err);
         if (status == DK_OK)
-            status = merge_steps(&rows, task, out, err);
+            status = merge_steps(&rows, out, err);
         drop_rows(&rows);
     }
     origins_close(&origins);

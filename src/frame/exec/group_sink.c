@@ -3,9 +3,11 @@
 #include <math.h>
 
 #include "base/memory_room.h"
+#include "column/functions/overflow.h"
 #include "column/kernels/hash/hash_table.h"
 #include "column/table.h"
 #include "frame/exec/partials.h"
+#include "graph/task_warn.h"
 
 /* After so many rows the groups are counted, and again whenever there are twice as many rows. From
  * the second look on, the counts tell whether groups repeat. */
@@ -60,7 +62,8 @@ dk_status pass_groups(const struct program *program, const struct sink *sink, st
 }
 
 dk_status pass_groups_table(const struct program *program, const struct sink *sink,
-                            const struct groups *groups, dk_table **out, dk_error *err)
+                            const struct groups *groups, const dk_task *task, dk_table **out,
+                            dk_error *err)
 {
     size_t nbytes = sink->specs.count * sizeof(char *);
     const char **names = memory_calloc(program->memory, nbytes);
@@ -73,6 +76,8 @@ dk_status pass_groups_table(const struct program *program, const struct sink *si
     if (status == DK_OK &&
         table_relabel(unnamed, 0, sink->grouped->index_fields, unnamed->index, out) != DK_OK)
         status = error_nomem(err);
+    if (status == DK_OK && groups_have_wrapped(groups))
+        task_warn(task, "a sum of integers " OVERFLOW_WARNING);
     dk_table_unref(unnamed);
     memory_free(program->memory, names, nbytes);
     return status;

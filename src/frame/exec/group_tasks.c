@@ -210,7 +210,8 @@ static dk_status finish_reduction(const struct hash_aggregate *aggregate, struct
     const struct parallel parallel = task_parallel(aggregate->task, 1);
     groups_select_in_parallel(groups, &parallel);
     DK_TRY(partials_merge(aggregate->partials, aggregate->task, 0, GROUP_PARTS, groups, err));
-    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, groups, &table, err));
+    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, groups, aggregate->task, &table,
+                             err));
     *result = dk_value_table(table);
     return DK_OK;
 }

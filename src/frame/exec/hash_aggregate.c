@@ -294,7 +294,8 @@ static dk_status drop_beyond_limit(struct batch *batch, dk_error *err)
     if (!aggregation->limit || batch->nrows <= aggregation->limit)
         return DK_OK;
     DK_TRY(aggregate_batch(batch, true, err));
-    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, &ranked, err));
+    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, aggregate->task,
+                             &ranked, err));
     groups_free(batch->groups);
     batch->groups = NULL;
     vec_init(&firsts, batch->memory, DK_INT64);
@@ -368,7 +369,8 @@ static dk_status finish_batch(struct batch *batch, dk_value *out, dk_error *err)
     dk_table *aggregates = NULL, *table = NULL;
     DK_TRY(drop_beyond_limit(batch, err));
     DK_TRY(aggregate_batch(batch, false, err));
-    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, &aggregates, err));
+    DK_TRY(pass_groups_table(aggregate->program, aggregate->sink, batch->groups, aggregate->task,
+                             &aggregates, err));
     dk_status status = keep_keys(batch, err);
     if (status == DK_OK && add_keys(batch, aggregates, &table) != DK_OK)
         status = error_nomem(err);

@@ -46,7 +46,7 @@ dk_status pass_groups(const struct program *program, const struct sink *sink, st
                       dk_error *err) DK_NODISCARD;
 /* The table of the groups. Aggregates have no names in it: whoever collects them names them. */
 dk_status pass_groups_table(const struct program *program, const struct sink *sink,
-                            const struct groups *groups, dk_table **out,
+                            const struct groups *groups, const dk_task *task, dk_table **out,
                             dk_error *err) DK_NODISCARD;
 
 #endif

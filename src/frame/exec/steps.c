@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "base/warnings.h"
 #include "column/functions/overflow.h"
 #include "column/functions/translated.h"
 #include "column/kernels/elementwise/elementwise.h"
@@ -14,6 +13,7 @@
 #include "frame/exec/program_errors.h"
 #include "frame/exec/verify_step.h"
 #include "graph/task_parallel.h"
+#include "graph/task_warn.h"
 
 static size_t nregisters(const struct morsel *morsel)
 {
@@ -514,16 +514,12 @@ static dk_status watch_call(const struct morsel *morsel, const struct step *step
     if (seen != before)
         before = atomic_fetch_or(&all[step->out], seen);
     seen |= before;
-    if (seen == SAW_OVERFLOW && !before && task)
-        warnings_tell(&task->context->warnings,
-                      "a result of %s has wrapped around in %s. pandas does the same only if the "
-                      "column never had a missing value: convert it with astype(\"float64\"), or "
-                      "with astype(\"Int64\") if it should wrap",
-                      step->function->symbol, dk_type_name(results->type));
+    if (seen == SAW_OVERFLOW && !before)
+        task_warn(task, "an integer result " OVERFLOW_WARNING);
     if (seen != (SAW_NULL | SAW_OVERFLOW))
         return DK_OK;
-    return error_set(err, DK_EOVERFLOW, "a result of %s does not fit %s, and " OVERFLOW_ADVICE,
-                     step->function->symbol, dk_type_name(results->type));
+    return error_set(err, DK_EOVERFLOW, "a result does not fit %s, and " OVERFLOW_ADVICE,
+                     dk_type_name(results->type));
 }
 
 static dk_status run_step(struct morsel *morsel, const struct step *step, const dk_task *task,

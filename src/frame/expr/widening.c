@@ -50,8 +50,10 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
 {
     const struct col *met[FUNCTION_INPUTS_MAX];
     bool needs_check = false;
-    if (function->widens == WIDENS_NOTHING)
-        return column_call(dk, function, inputs, ninputs, out, err);
+    if (function->widens == WIDENS_NOTHING) {
+        DK_TRY(column_call(dk, function, inputs, ninputs, out, err));
+        return watch_call(dk, out, err);
+    }
     DK_TRY(columns_meet(dk, function, inputs, ninputs, met, err));
     double bound = function->checked
                        ? function->bound(function->op, met[0]->bound, met[ninputs - 1]->bound)
@@ -86,6 +88,8 @@ dk_status widening_check_product(dk_context *dk, const struct col **product, dk_
     if (!inputs[1])
         return error_nomem(err);
     if (factors->nulls < NULLS_LIKELY) {
+        DK_TRY(widening_call(dk, function_find("with_estimate"), inputs, 2, product, err));
+        inputs[0] = *product;
         dk_frame series = frame_series(dk, factors->rows, NULL, factors);
         dk_frame has_nulls = unheld(dk_max(call_function("isna", &series, 1)));
         DK_TRY(frame_check(has_nulls, err));

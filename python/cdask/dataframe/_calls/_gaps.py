@@ -121,12 +121,12 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
     factors = terms.astype("float64")
     grouped = factors if groups is None else groups._of(factors)
     estimates = factors._like(_abi.dk_cumprod(grouped._frame))
-    if not has_gaps(terms):
-        estimates = estimates._like(called("where", estimates, terms.isna().max()))
-    return totals._like(called("checked_total", totals, estimates))
+    return totals._like(called("checked_total" if has_gaps(terms) else "widened.with_estimate", totals, estimates))
 
 
-def places_with_gaps(thing: Any) -> list[int]:
-    """The positions of an operand's integer columns with gaps."""
+def places_with_gaps(thing: Any) -> dict[int, bool]:
+    """The positions of an operand's integer columns that may have gaps, each with whether that is known."""
     kinds = thing._kinds() if isinstance(thing, (FrameBase, SeriesBase)) else []
-    return [i for i, kind in enumerate(kinds) if kind in INTEGERS and has_gaps(thing, i)]
+    names = thing._names() if kinds else []
+    return {i: has_gaps(thing, i) for i, kind in enumerate(kinds)
+            if kind in INTEGERS and (has_gaps(thing, i) or may_get_gaps(thing[names[i]] if thing.ndim == 2 else thing))}

@@ -8,16 +8,17 @@ import pandas as pd
 from ._methods import Method
 
 
-def with_floats(operand: Any, places: list[int]) -> Any:
+def with_floats(operand: Any, places: dict[int, bool]) -> Any:
     if not places:
         return operand
-    return operand.astype("float64" if operand.ndim == 1 else dict.fromkeys(operand.columns[places], "float64"))
+    return operand.astype("float64" if operand.ndim == 1 else dict.fromkeys(operand.columns[list(places)], "float64"))
 
 
 class CheckedMethod(Method):
-    """Fails where an integer result is far from that in floats. `places` lists each operand's columns with nulls."""
+    """Fails where an integer result is far from that in floats. It only warns unless a column is known to have
+    nulls. `places` has the places_with_gaps() of each operand."""
 
-    def __init__(self, name: str, places: list[list[int]]) -> None:
+    def __init__(self, name: str, places: list[dict[int, bool]]) -> None:
         super().__init__(None, name)
         self.places = places
 
@@ -26,6 +27,10 @@ class CheckedMethod(Method):
         estimates = super().__call__(*map(with_floats, (thing, *args), self.places), **kwargs)
         for (_, column), (_, estimate) in zip(pd.DataFrame(made).items(), pd.DataFrame(estimates).items(), strict=True):
             if column.dtype.kind in "iu" and ((column - estimate).abs() > 2.0**62).any():
-                raise OverflowError(f"a result of {self.__name__}() does not fit {column.dtype}, and pandas has floats here "
-                                    'because values can be missing: convert the column with astype("float64")')
+                message = (f"a result of {self.__name__}() has wrapped around in {column.dtype}, and pandas has floats here "
+                           'if values can be missing: convert the column with astype("float64")')
+                if any(any(one.values()) for one in self.places):
+                    raise OverflowError(message)
+                from ...distributed.said import warn
+                warn(message)
         return made

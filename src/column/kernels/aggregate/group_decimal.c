@@ -230,6 +230,21 @@ static dk_status integer_merge(struct group_state *state, const struct group_row
     return add_block(sums, rows, columns[0].data);
 }
 
+/* The lowest word is signed, so a uint64 from 2^63 on has carried one. */
+static bool integer_fits(const struct decimal_state *sums, int64_t group)
+{
+    const int64_t *low = sums->low.data;
+    return upper_of(sums, group) == (sums->head.type == DK_UINT64 && low[group] < 0);
+}
+
+bool group_sum_has_wrapped(const struct group_state *state, int64_t ngroups)
+{
+    for (int64_t i = 0; i < ngroups; i++)
+        if (!integer_fits((const struct decimal_state *)state, i))
+            return true;
+    return false;
+}
+
 static dk_status integer_result(const struct group_state *state, enum agg agg,
                                 const int64_t *groups, int64_t n, struct vec *out)
 {
@@ -238,8 +253,7 @@ static dk_status integer_result(const struct group_state *state, enum agg agg,
     int64_t *data = out->data;
     for (int64_t i = 0; i < n; i++) {
         data[i] = ((const int64_t *)sums->low.data)[groups[i]];
-        /* The lowest word is signed, so a uint64 from 2^63 on has carried one. */
-        if (must_fit && upper_of(sums, groups[i]) != (out->type == DK_UINT64 && data[i] < 0))
+        if (must_fit && !integer_fits(sums, groups[i]))
             return DK_EOVERFLOW;
     }
     return DK_OK;

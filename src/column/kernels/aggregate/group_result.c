@@ -74,6 +74,16 @@ static dk_status make_columns(const struct groups *groups, const int64_t *order,
     return DK_OK;
 }
 
+bool groups_have_wrapped(const struct groups *groups)
+{
+    for (int32_t i = 0; i < count_columns(groups); i++)
+        if (groups->specs[i].agg == AGG_WATCHED_SUM &&
+            group_sum_has_wrapped(groups->states[groups->specs[i].state].state,
+                                  groups_count(groups)))
+            return true;
+    return false;
+}
+
 dk_status groups_result(const struct groups *groups, const char *const *names, const char *key_name,
                         bool is_series, dk_table **out, dk_error *err)
 {

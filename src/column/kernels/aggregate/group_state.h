@@ -82,6 +82,8 @@ struct group_state *group_sum_new(struct memory *memory, dk_type type) DK_NODISC
 struct group_state *group_decimal_new(struct memory *memory, dk_type type) DK_NODISCARD;
 /* Sum of int64 or uint64 that notices overflows and nulls. */
 struct group_state *group_checked_sum_new(struct memory *memory, dk_type type) DK_NODISCARD;
+/* Whether such a sum of one of the first `ngroups` does not fit its type. */
+bool group_sum_has_wrapped(const struct group_state *state, int64_t ngroups);
 /* Sum and count, and the sum of the squares when `squares`: sum, mean, std, var. */
 struct group_state *group_moments_new(struct memory *memory, dk_type type,
                                       bool squares) DK_NODISCARD;

@@ -168,6 +168,8 @@ dk_status groups_expect(struct groups *groups, size_t npartials, dk_error *err) 
  * `key_name`). Without a key: one row. */
 dk_status groups_result(const struct groups *groups, const char *const *names, const char *key_name,
                         bool is_series, dk_table **out, dk_error *err) DK_NODISCARD;
+/* Whether an AGG_WATCHED_SUM of any group has wrapped around. */
+bool groups_have_wrapped(const struct groups *groups);
 
 /* Stores the text of a status that a kernel without `err` gave. */
 dk_status groups_error(dk_status status, dk_error *err);
