@@ -11,7 +11,6 @@ import pyarrow as pa
 
 from . import _labels, _logical, _words, _zones
 from ._batches import batch_of, import_batch, plain_values, taken_batch
-from ._dtypes import DATE, DATES, NULLABLE_OF_ARROW, dtype, is_dates, kind_of, plain_kind_of  # noqa: F401
 from .._support._pandas_versions import frame_of_arrays
 from ._uuids import UUID
 

@@ -13,7 +13,7 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi
-from . import _arrow, _axes, _carried, _labels, _logical, _nested, _retyping
+from . import _arrow, _axes, _carried, _dtypes, _labels, _logical, _nested, _retyping
 from ._dtypes import backed_dtype, is_arrow_time, is_date_type, is_dates, whole_type
 from ._extensions import is_extension
 from ._inference import keys_of, type_of_level
@@ -181,7 +181,7 @@ def as_for_user(example: Any, lazy: Any) -> Any:
 
 def types_with_labels(rows: Any) -> list[Any]:
     """The types of the columns of lazy `rows`, followed by those of the levels of their index."""
-    return [*rows._types(), *map(_arrow.dtype, _axes.kinds_of_levels(rows._frame))]
+    return [*rows._types(), *map(_dtypes.dtype, _axes.kinds_of_levels(rows._frame))]
 
 
 def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
@@ -189,7 +189,7 @@ def arrow_of(rows: Any, table: pa.Table) -> pa.Table:
     for i, of in enumerate(types_with_labels(rows)[:table.num_columns]):
         if _logical.name_of(of) == "binary":
             table = table.set_column(i, table.column_names[i], table.column(i).cast(pa.binary()))
-        elif _arrow.is_dates(of):
+        elif _dtypes.is_dates(of):
             table = table.set_column(i, table.column_names[i], table.column(i).cast(pa.date32()))
         elif _carried.is_carried(of) and not _logical.name_of(of) and not _nested.name_of(of):
             column = table.column(i).to_pandas().rename(table.column_names[i])

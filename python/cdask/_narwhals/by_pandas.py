@@ -10,7 +10,7 @@ import narwhals as nw
 import pandas as pd
 import pyarrow as pa
 
-from .._conversion import _arrow, _carried, _logical, _nested
+from .._conversion import _carried, _dtypes, _logical, _nested
 from ..dataframe import DataFrame, Series
 
 FUNCTIONS = {"list", "struct"}  # of the namespace; the others are methods of an expression
@@ -30,7 +30,7 @@ def arrow_type_of(dtype: Any) -> pa.DataType | None:
         return _logical.arrow_type(dtype)
     if _logical.name_of(dtype) == "binary":
         return pa.binary()
-    return pa.date32() if _arrow.is_dates(dtype) else pa.time64("us") if _carried.is_times(dtype) else None
+    return pa.date32() if _dtypes.is_dates(dtype) else pa.time64("us") if _carried.is_times(dtype) else None
 
 
 def nullable(dtype: Any) -> Any:

@@ -10,7 +10,7 @@ import narwhals as nw
 import numpy as np
 import pandas as pd
 
-from .._conversion import _arrow
+from .._conversion import _dtypes
 from ..dataframe import DataFrame, Series, to_datetime
 from .by_pandas import FUNCTIONS, by_pandas
 from .nodes import Node
@@ -51,7 +51,7 @@ def cast(values: Series, dtype: Any) -> Series:
         return as_string(values)
     if dtype == nw.Date and values.dtype.kind == "M":
         return values.dt.date
-    if dtype == nw.Date and _arrow.is_dates(values.dtype):
+    if dtype == nw.Date and _dtypes.is_dates(values.dtype):
         return values
     if dtype == nw.Decimal:
         return values.astype(nw.Schema({"": dtype}).to_pandas("pyarrow")[""])

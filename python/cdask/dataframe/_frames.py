@@ -9,7 +9,7 @@ import pyarrow as pa
 
 from .. import _abi, _compute
 from .._computing import _replay
-from .._conversion import _arrow, _axes, _carried, _labels, _logical, _words
+from .._conversion import _arrow, _axes, _carried, _dtypes, _labels, _logical, _words
 from .._conversion._extensions import is_extension
 from .._conversion._pandas_schema import arrow_of, restoring
 from .._support import _absent, _shown
@@ -301,7 +301,7 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
     @property
     def dtype(self):
         """The type of the values, as a pandas dtype."""
-        return _arrow.dtype(self._kinds()[0])
+        return _dtypes.dtype(self._kinds()[0])
 
     dtypes = dtype
 
@@ -323,7 +323,7 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
             return Datetimes(rowwise(on_first_day, self))
         if self.dtype == "category" and (values := self.cat._values()).dtype.kind in "mM":
             return values.dt
-        return Datetimes(with_marks_of(self.astype("datetime64[ns]"), self) if _arrow.is_dates(self.dtype) else self)
+        return Datetimes(with_marks_of(self.astype("datetime64[ns]"), self) if _dtypes.is_dates(self.dtype) else self)
 
     @property
     def str(self):
@@ -369,7 +369,7 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
 
     def __dir__(self):
         known = {"str": is_str(self.dtype) or str(self.dtype) == "string" or _carried.is_objects(self.dtype),
-                 "dt": self.dtype.kind in "mM" or isinstance(self.dtype, pd.PeriodDtype) or _arrow.is_dates(self.dtype)
+                 "dt": self.dtype.kind in "mM" or isinstance(self.dtype, pd.PeriodDtype) or _dtypes.is_dates(self.dtype)
                  or _carried.is_times(self.dtype) or _logical.is_wide(self.dtype),
                  "cat": self.dtype == "category", "list": hasattr(self, "list"), "struct": hasattr(self, "struct")}
         return [name for name in super().__dir__() if known.get(name, True)]

@@ -12,7 +12,7 @@ import pandas as pd
 
 from .. import _abi, _context
 from .._binding._warnings import advise
-from .._conversion import _arrow
+from .._conversion import _dtypes
 from ._calls._arguments import name_list
 from ._frames import DataFrame
 
@@ -37,7 +37,7 @@ def random_series(start: Any, end: Any, freq: Any, partition_freq: Any, dtypes: 
     columns = (_abi.dk_random_column * len(made))(*(column for column, _ in made))
     options = _abi.dk_timeseries_options(
         divisions=bounds.ctypes.data_as(ctypes.POINTER(ctypes.c_int64)), ndivisions=len(bounds), step_ns=step,
-        index_type=_arrow.kind_of((divisions.as_unit("ns") if step % 1000 else divisions).dtype),
+        index_type=_dtypes.kind_of((divisions.as_unit("ns") if step % 1000 else divisions).dtype),
         seed=secrets.randbits(64) if seed is None else operator.index(seed) % 2**64, columns=columns, ncolumns=len(columns))
     rows = DataFrame(_abi.dk_timeseries(_context.current(), ctypes.byref(options)))
     if not all(isinstance(name, str) for name in dtypes):

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
-from .._conversion import _arrow, _axes, _carried, _labels, _logical
+from .._conversion import _axes, _carried, _dtypes, _labels, _logical
 from .._conversion._pandas_schema import decoded, restoring
 from .._support._absent import missing
 from .._support._pandas_versions import is_str
@@ -44,13 +44,13 @@ def first_row(table):
 
 def carried_value(dtype, column):
     """A value that the library has only carried."""
-    column = pd.Series(column, dtype="datetime64[ns]" if _arrow.is_dates(dtype) else None)
+    column = pd.Series(column, dtype="datetime64[ns]" if _dtypes.is_dates(dtype) else None)
     return decoded(column, dtype).iloc[0]
 
 
 def is_marked(dtype):
     """Whether other values stand for those of this type in tables."""
-    return _carried.is_carried(dtype) or _arrow.is_dates(dtype)
+    return _carried.is_carried(dtype) or _dtypes.is_dates(dtype)
 
 
 @constructs("scalar")

@@ -4,7 +4,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi, _context
-from ..._conversion import _arrow, _axes, _carried, _logical, _nested
+from ..._conversion import _arrow, _axes, _carried, _dtypes, _logical, _nested
 from ..._binding._lifetime import Lazy
 from ..._conversion._dtypes import lists_categories
 from ..._conversion._inference import type_of, unclear_columns
@@ -44,11 +44,11 @@ def from_arrow(data, npartitions=1, index=None):
         raise TypeError(f"from_arrow: {type(data).__name__} has no __arrow_c_stream__()")
     # The stream of a lazy object lacks an index that counts the rows, and `index` may name it.
     table = data.to_arrow() if isinstance(data, (FrameBase, SeriesBase)) and index is not None else with_uuids(pa.table(data))
-    types = {field.name: _arrow.DATES for field in table.schema if pa.types.is_date(field.type) and field.name != index}
+    types = {field.name: _dtypes.DATES for field in table.schema if pa.types.is_date(field.type) and field.name != index}
     for i, field in enumerate(table.schema):
         if field.type == pa.date32() and field.name != index and table.column_names.count(field.name) == 1:
             days = _arrow.joined(table.column(i))
-            types[field.name] = _logical.WIDE_DATES if _logical.has_far_times(days) else _arrow.DATES
+            types[field.name] = _logical.WIDE_DATES if _logical.has_far_times(days) else _dtypes.DATES
             table = table.set_column(i, field.name, days.view(pa.int32()))
         elif is_foreign(field.type) and field.name != index:
             column = table.column(i).to_pandas(integer_object_nulls=True)

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ... import _abi
-from ..._conversion import _arrow
+from ..._conversion import _dtypes
 from .._expression._kinds import FrameBase, RowBase, SeriesBase
 from ._arguments import operand
 
@@ -78,7 +78,7 @@ def with_gaps_as(lazy: Any, kinds: frozenset[int], wanted: int) -> Any:
 
 def narrow_with_gaps(lazy: Any) -> set[Any]:
     """The dtypes of its narrow integers with gaps."""
-    return {_arrow.dtype(kind) for i, kind in enumerate(lazy._kinds()) if kind in NARROW and has_gaps(lazy, i)}
+    return {_dtypes.dtype(kind) for i, kind in enumerate(lazy._kinds()) if kind in NARROW and has_gaps(lazy, i)}
 
 
 def for_function(lazy: Any) -> Any:

@@ -8,7 +8,7 @@ import ctypes
 from ... import _abi, _compute
 from ..._binding import _errors, _lifetime
 from ..._computing import _collections
-from ..._conversion import _arrow, _carried, _labels
+from ..._conversion import _arrow, _carried, _dtypes, _labels
 from ..._support import _shown
 
 
@@ -125,7 +125,7 @@ class Collection(_lifetime.Lazy):
         if not out:
             return (None,) * (self.npartitions + 1)
         try:
-            dtype = _arrow.dtype(_abi.dk_frame_index_dtype(self._frame))
+            dtype = _dtypes.dtype(_abi.dk_frame_index_dtype(self._frame))
             labels = _arrow.pandas(out)
             return tuple((_carried.restored(labels, dtype) if _carried.is_carried(dtype) else labels).tolist())
         finally:
@@ -154,7 +154,7 @@ class Collection(_lifetime.Lazy):
         return [*handle.names]
 
     def _types(self):
-        return list(map(_arrow.dtype, self._kinds()))
+        return list(map(_dtypes.dtype, self._kinds()))
 
     def _like(self, frame):
         """The class of the result of an operation on `self`, made of `frame`."""

@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._conversion import _arrow
+from ..._conversion import _dtypes
 from ..._support._pandas_versions import STR
 from .._operations._conversions import to_timedelta
 
@@ -54,7 +54,7 @@ def with_given_categories(data: Any, dtype: Any) -> Any:
         if found.kind in "iufb" and str(of) == "category" and not is_listed(of):  # parsed as numbers, so that 1.50 is 1.5
             data[name] = data[name].astype("category")
             found = data[name].dtype
-        if not isinstance(of, pd.CategoricalDtype) or _arrow.plain_kind_of(found) != _arrow.plain_kind_of(type_of_cells(of)):
+        if not isinstance(of, pd.CategoricalDtype) or _dtypes.plain_kind_of(found) != _dtypes.plain_kind_of(type_of_cells(of)):
             continue  # also dates of parse_dates and paths, for which a type of all columns is not meant
         if is_listed(of):
             listed[name] = of_one_type(of)

@@ -5,7 +5,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._conversion import _arrow, _logical
+from ..._conversion import _dtypes, _logical
 from ..._conversion._dtypes import has_backed_form
 from ..._support._pandas_versions import is_str
 from .._operations._nested_columns import with_arrow_nested
@@ -31,5 +31,5 @@ def with_backend(rows: Any, backend: str | None) -> Any:
     if backend != "pyarrow":
         return rows
     decimals = {name: pd.ArrowDtype(_logical.arrow_type(dtype)) for name, dtype in types.items() if _logical.is_decimal(dtype)}
-    marked = [name for name, dtype in types.items() if nullable_type(dtype) or has_backed_form(_arrow.kind_of(dtype))]
+    marked = [name for name, dtype in types.items() if nullable_type(dtype) or has_backed_form(_dtypes.kind_of(dtype))]
     return with_arrow_nested(with_marks(rows.astype(decimals), marked))

@@ -15,7 +15,7 @@ import pyarrow as pa
 from pandas.io.common import get_handle
 
 from ... import _abi, _tasks
-from ..._conversion import _arrow, _carried, _labels, _logical, _nested, _values
+from ..._conversion import _carried, _dtypes, _labels, _logical, _nested, _values
 from ..._conversion._pandas_schema import PandasSchema, restoring, types_with_labels
 from ..._conversion._uuids import UUID
 from ..._support._pandas_versions import IS_PANDAS_2
@@ -186,7 +186,7 @@ class JsonEncoder(Encoder):
 def declared_type(of: Any) -> pa.DataType | None:
     """The Arrow type of a column whose values in one partition may suggest another: integers and bools beside nulls, objects
     that are all null, decimals with few digits."""
-    if _arrow.is_dates(of) or _logical.is_wide(of) and of.kind == "O":
+    if _dtypes.is_dates(of) or _logical.is_wide(of) and of.kind == "O":
         return pa.date32()
     if _logical.is_bytes(of):
         return pa.binary() if _logical.name_of(of) == "binary" else UUID

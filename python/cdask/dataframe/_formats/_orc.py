@@ -15,7 +15,7 @@ import pyarrow.compute as pc
 
 from ... import _abi
 from ..._binding._warnings import advise
-from ..._conversion import _arrow, _carried, _logical
+from ..._conversion import _carried, _dtypes, _logical
 from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._expression._collections import Collection
@@ -143,7 +143,7 @@ def example_of(parts: list[list[Stripes]], schema: pa.Schema, index: str | None)
     blank = [name for name, column in rows.items() if column.dtype.kind == "O" and (
         column.isna().all() or pd.api.types.infer_dtype(column) == "boolean")]
     for name, of in [(field.name, field.type) for field in schema if field.name in blank and field.type != pa.string()]:
-        dtype = type_made(of) if is_foreign(of) else _arrow.DATES if pa.types.is_date(of) else pa.array([], of).to_pandas().dtype
+        dtype = type_made(of) if is_foreign(of) else _dtypes.DATES if pa.types.is_date(of) else pa.array([], of).to_pandas().dtype
         rows[name] = pd.Series([b""] if _carried.is_objects(dtype) else example(dtype)).iloc[[0] * len(rows)].set_axis(rows.index)
     return rows
 

@@ -11,7 +11,7 @@ import pyarrow as pa
 
 from ... import _abi, _context
 from ..._binding import _errors
-from ..._conversion import _arrow
+from ..._conversion import _arrow, _dtypes
 from ..._conversion._pandas_schema import decoded, is_restored
 from .._calls._arguments import name_list
 from ._storage import located
@@ -23,7 +23,7 @@ FIXED = {"null_fallback": ("__HIVE_DEFAULT_PARTITION__", None), "segment_encodin
 def type_name(of: Any) -> str:
     """The library's name for a type of pyarrow or pandas."""
     if not isinstance(of, pa.DataType):
-        return of if of in ("date", "time") else _abi.dk_type_name(_arrow.kind_of(of)).decode()
+        return of if of in ("date", "time") else _abi.dk_type_name(_dtypes.kind_of(of)).decode()
     values = of.value_type if pa.types.is_dictionary(of) else of
     if pa.types.is_string(values) or pa.types.is_large_string(values) or pa.types.is_string_view(values):
         return "category" if values is not of else "str"
@@ -93,5 +93,5 @@ def keys_of(paths: Any, options: _abi.dk_parquet_options) -> tuple[list[str], pd
     keys = pd.DataFrame(index=pd.RangeIndex(len(files)))
     for name, column, kind in zip(batch.schema.names, columns, kinds):
         values = pd.Series(_arrow.values_of_table(column))
-        keys[name] = decoded(values, _arrow.dtype(kind)) if is_restored(kind) else values
+        keys[name] = decoded(values, _dtypes.dtype(kind)) if is_restored(kind) else values
     return [located(os.fsdecode(one)) for one in files.cast(pa.large_binary()).to_pylist()], keys

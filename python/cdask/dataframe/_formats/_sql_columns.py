@@ -9,7 +9,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._conversion import _arrow, _carried, _logical
+from ..._conversion import _carried, _dtypes, _logical
 from ._database import Database, sqlalchemy
 from ._sql_filters import Dialect, Operand, operand_of
 from ._sql_types import (
@@ -222,7 +222,7 @@ class Columns:
     def declared_types(self) -> dict[str, Any]:
         """Of the columns whose types an example may not show."""
         objects = [name for name, of in self.meta.dtypes.items() if pd.api.types.is_object_dtype(of) and name in self.rows.c]
-        dates = {name: _arrow.DATES for name in objects
+        dates = {name: _dtypes.DATES for name in objects
                  if isinstance(self.rows.c[name].type, sqlalchemy().Date) and not self.is_converted(name)}
         return dates | {name: of for name, of in self.types.items() if name in self.meta.columns}
 

@@ -10,7 +10,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi
-from ..._conversion import _arrow, _logical
+from ..._conversion import _dtypes, _logical
 from ..._conversion._dtypes import is_arrow_time, is_date_type
 from ..._conversion._retyping import as_dates, marked
 from ..._conversion._uuids import UUID
@@ -33,7 +33,7 @@ def kind_of_cells(dtype: Any) -> int:
         return _logical.kind_named("time")
     if of in (pa.binary(), pa.large_binary(), UUID):
         return _logical.kind_named("uuid" if of == UUID else "binary")
-    kind = int(_arrow.plain_kind_of(dtype))
+    kind = int(_dtypes.plain_kind_of(dtype))
     name = _abi.dk_type_name(kind).decode()
     if name in COARSE_DURATIONS:
         return _logical.kind_named(f"{name}[wide]" + ("[pyarrow]" if pa.types.is_duration(of) else ""))
@@ -92,7 +92,7 @@ def with_given_types(lazy: Any, dtype: Any) -> Any:
         is_time = of is not None and is_arrow_time(dtype_of_name(of)) and found.kind in "mM"
         if is_time and is_date_type(dtype_of_name(of)) and isinstance(found, np.dtype) and not _logical.is_wide(found):
             dates[name] = marked(as_dates(lazy[name]))
-        elif is_time or of is not None and _arrow.kind_of(of) != _arrow.plain_kind_of(of) == _arrow.kind_of(found):
+        elif is_time or of is not None and _dtypes.kind_of(of) != _dtypes.plain_kind_of(of) == _dtypes.kind_of(found):
             types[name] = of
     lazy = lazy._assigned(dates) if dates else lazy
     return lazy.astype(types) if types else lazy

@@ -10,7 +10,7 @@ import pandas as pd
 from ... import _abi, _tasks
 from ..._binding import _lifetime
 from ..._computing import _collections, _replay
-from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion import _carried, _dtypes, _labels, _logical
 from ..._conversion._dtypes import REAL_CATEGORIES, has_real_categories, lists_categories, whole_type
 from ..._conversion._extensions import Extension, is_extension
 from ..._conversion._inference import types_of, unclear_columns
@@ -39,8 +39,8 @@ def example(dtype, index=None):
     if _logical.is_bytes(dtype):
         return _logical.restored(pd.Series([b"a" * 16, b"b" * 16], index), dtype)
     if _logical.is_wide(dtype):
-        return example(_arrow.DATES if dtype.kind == "O" else _logical.as_in_pandas(dtype), index)
-    if _arrow.is_dates(dtype):
+        return example(_dtypes.DATES if dtype.kind == "O" else _logical.as_in_pandas(dtype), index)
+    if _dtypes.is_dates(dtype):
         return pd.Series(EXAMPLES["M"].date, index, dtype=object)
     if _carried.is_times(dtype):
         return pd.Series([datetime.time(1), datetime.time(2)], index, dtype=object)

@@ -9,7 +9,7 @@ import pandas as pd
 
 from ... import _abi, _compute, _tasks
 from ..._computing import _collections, _replay
-from ..._conversion import _arrow
+from ..._conversion import _dtypes
 from ..._conversion._inference import type_of, types_of
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import with_types
@@ -34,7 +34,7 @@ def name_of_type(meta: Any) -> str:
     if not isinstance(meta, pd.Series):
         raise Untranslatable("a result that is a dataframe")
     dtype, own = meta.dtype, type_of(meta)
-    if own is _arrow.DATES:
+    if own is _dtypes.DATES:
         return "date"
     if family_of_example(meta) == "string" and (own is None or isinstance(dtype, pd.StringDtype)):
         return "str"
@@ -55,7 +55,7 @@ class OfSomeRows:
 
     def __init__(self, call: _tasks.Call, rows: Any) -> None:
         self.call, self.names, self.is_series = call, rows._names(), rows.ndim == 1
-        self.restore = PandasSchema({i: _arrow.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
+        self.restore = PandasSchema({i: _dtypes.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
         self.index = example_index(rows._frame)  # for a correction of the guess
 
     def __call__(self, table: pd.DataFrame) -> Any:

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi, _tasks
-from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion import _carried, _dtypes, _labels, _logical
 from ..._conversion._dtypes import is_arrow_date, is_nullable, knows_categories, lists_categories
 from ..._conversion._extensions import is_extension
 from ..._conversion._retyping import marked, with_categories, with_type
@@ -31,8 +31,8 @@ def is_cast_here(of, dtype):
         return False
     if of.kind != "M" and isinstance(pd.api.types.pandas_dtype(dtype), pd.DatetimeTZDtype):
         return False  # what has no zone is meant as in that one
-    if _arrow.is_dates(of) or of.kind in "mM":
-        return _arrow.plain_kind_of(dtype) != _abi.DK_TEXT
+    if _dtypes.is_dates(of) or of.kind in "mM":
+        return _dtypes.plain_kind_of(dtype) != _abi.DK_TEXT
     return not (is_nullable_integer(dtype) and of.kind == "f")
 
 
@@ -62,7 +62,7 @@ def floats_as_integers(column: Any, dtype: Any) -> Any:
 
 def times_as_texts(rows):
     """Dates, timestamps or durations as strings. As in pandas, a column of whole days without a zone shows no clock."""
-    if _arrow.is_dates(rows.dtype):
+    if _dtypes.is_dates(rows.dtype):
         return rows.dt.strftime("%Y-%m-%d")
     made = rows._like(_abi.dk_astype(rows._frame, _abi.DK_TEXT))
     if isinstance(rows.dtype, pd.DatetimeTZDtype):
@@ -222,7 +222,7 @@ class Casting(RowsBase):
         elif lists_categories(self.dtype) and is_unknown_category(dtype) or is_extension(dtype) and dtype == self.dtype:
             return self._like(_abi.dk_astype(self._frame, self._kinds()[0]))
         if all(is_cast_here(of, dtype) for of in self._types()):
-            return self._like(_abi.dk_astype(self._frame, _arrow.kind_of(dtype)))
+            return self._like(_abi.dk_astype(self._frame, _dtypes.kind_of(dtype)))
         if not isinstance(self, SeriesBase):
             return self.astype(dict.fromkeys(self._names(), dtype))
         if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
@@ -236,9 +236,9 @@ class Casting(RowsBase):
                 return converted(self, dtype, pd.Series(dtype=dtype, name=self.name))
             made = cast_natively(self, dtype)
             return converted(self, _carried.plain_dtype(dtype)) if made is None else made
-        if (_arrow.is_dates(self.dtype) or self.dtype.kind in "mM") and _arrow.plain_kind_of(dtype) == _abi.DK_TEXT:
+        if (_dtypes.is_dates(self.dtype) or self.dtype.kind in "mM") and _dtypes.plain_kind_of(dtype) == _abi.DK_TEXT:
             strings = times_as_texts(self)
-            return strings if _arrow.kind_of(dtype) == _abi.DK_TEXT else strings._cast(dtype)
+            return strings if _dtypes.kind_of(dtype) == _abi.DK_TEXT else strings._cast(dtype)
         dtype = pd.api.types.pandas_dtype(dtype)
         if self._kinds()[0] in (_abi.DK_FLOAT32, _abi.DK_FLOAT64) and dtype.name.startswith("Int"):
             return floats_as_integers(self, dtype)

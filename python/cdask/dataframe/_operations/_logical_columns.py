@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _arrow, _logical
+from ..._conversion import _dtypes, _logical
 from ..._support._pandas_versions import holds_strings
 from .._functions._meta import is_near
 from .._functions._rowwise import rowwise
@@ -54,7 +54,7 @@ def cast_natively(column: Any, dtype: Any) -> Any:
         is_native = _logical.is_wide(source) and _logical.unit_of(wanted) is not None
         wanted = _logical.widened(wanted) or wanted
     try:
-        return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(wanted))) if is_native else None
+        return column._like(_abi.dk_astype(column._frame, _dtypes.kind_of(wanted))) if is_native else None
     except TypeError:
         return None
 
@@ -90,7 +90,7 @@ def parsed_as_wide(column: Any, dtype: Any, is_asked: bool) -> Any:
     """astype() of strings to the wide form of `dtype`, if that is asked for or a sample needs it; else None."""
     if not is_asked and not has_far_strings(column):
         return None
-    return column._like(_abi.dk_astype(column._frame, _arrow.kind_of(wide_timestamps(dtype))))
+    return column._like(_abi.dk_astype(column._frame, _dtypes.kind_of(wide_timestamps(dtype))))
 
 
 def cast_to_wide(column: Any, dtype: Any) -> Any:
@@ -99,7 +99,7 @@ def cast_to_wide(column: Any, dtype: Any) -> Any:
     wide = _logical.widened(cast.dtype)
     if wide is None or _logical.is_wide(cast.dtype):
         return cast
-    return cast._like(_abi.dk_astype(cast._frame, _arrow.kind_of(_logical.backed(dtype_of_name(dtype)) or wide)))
+    return cast._like(_abi.dk_astype(cast._frame, _dtypes.kind_of(_logical.backed(dtype_of_name(dtype)) or wide)))
 
 
 class WideDatetimes:

@@ -8,7 +8,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi
-from ..._conversion import _arrow, _carried, _nested
+from ..._conversion import _carried, _dtypes, _nested
 from ..._conversion._dtypes import backed_dtype, is_nullable
 from .._calls._arguments import label_list, operand
 from .._calls._native import made_of
@@ -72,7 +72,7 @@ def list_method(column: Any, name: str, *args: Any) -> Any:
 
 def suffix_of_lists(kind: int) -> str:
     """As in pandas, lists of Arrow-backed values are Arrow-backed, and Python's lists of nullable ones have <NA>."""
-    dtype = _arrow.dtype(kind)
+    dtype = _dtypes.dtype(kind)
     if isinstance(dtype, pd.ArrowDtype) or backed_dtype(kind) or str(dtype) == "string" and dtype.storage == "pyarrow":
         return _nested.ARROW
     return _nested.ARROW + _nested.PYTHON if is_nullable(dtype) else _nested.PYTHON
@@ -159,7 +159,7 @@ class Structs:
     def dtypes(self) -> pd.Series:
         """The dtypes of the fields, by their names."""
         names = field_names(self._series)
-        return pd.Series([_arrow.dtype(self.field(i)._kinds()[0]) for i in range(len(names))], names, dtype=object)
+        return pd.Series([_dtypes.dtype(self.field(i)._kinds()[0]) for i in range(len(names))], names, dtype=object)
 
     def field(self, name_or_index: str | int | Sequence[str | int]) -> Any:
         """Extracts one field of each struct. From Parquet, only this field is read.

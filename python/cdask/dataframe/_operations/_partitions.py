@@ -16,7 +16,7 @@ import pandas as pd
 from ... import _abi, _compute
 from ..._binding._ignored import warn_of_unused
 from ..._binding._warnings import Told, advise
-from ..._conversion import _arrow
+from ..._conversion import _arrow, _dtypes
 from ..._conversion._native_value import NativeValue
 from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import name_list
@@ -85,7 +85,7 @@ class Partitioned(Collection):
 
     @property
     def _index_type(self) -> Any:
-        return _arrow.dtype(_abi.dk_frame_index_dtype(self._frame))
+        return _dtypes.dtype(_abi.dk_frame_index_dtype(self._frame))
 
     @property
     def loc(self) -> Loc:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _arrow, _axes, _carried, _labels
+from ..._conversion import _axes, _carried, _dtypes, _labels
 from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from .._calls._arguments import label_list, name_list, operand
 from .._calls._from_memory import from_pandas
@@ -60,7 +60,8 @@ def indexed_by(cells: Any, levels: list[Any], is_sorted: bool) -> Any:
     if len(levels) > 1:
         cells = with_levels(cells, levels, drop=True, append=False)
     else:
-        cells = cells.set_index(levels[0].astype("datetime64[ns]") if _arrow.is_dates(levels[0].dtype) else levels[0], sort=False)
+        index = levels[0].astype("datetime64[ns]") if _dtypes.is_dates(levels[0].dtype) else levels[0]
+        cells = cells.set_index(index, sort=False)
     ascending = [True] * len(levels) if len(levels) > 1 else True  # a list sorts level by level
     return cells if is_sorted else cells.repartition(npartitions=1).sort_index(ascending=ascending, na_position="first")
 
@@ -125,7 +126,7 @@ def with_keys(df: Any, index: Any, columns: Any) -> tuple[Any, Any, Any]:
 
 def is_plain_type(dtype: Any) -> bool:
     """Categories, periods and dates are translated between grouping and spreading, and pandas groups objects."""
-    return not (dtype == "category" or isinstance(dtype, pd.PeriodDtype) or _arrow.is_dates(dtype) or _carried.is_objects(dtype))
+    return not (dtype == "category" or isinstance(dtype, pd.PeriodDtype) or _dtypes.is_dates(dtype) or _carried.is_objects(dtype))
 
 
 def is_plain_table(df: Any, keys: list[Hashable], values: Hashable, aggfunc: Any, fill_value: Any) -> bool:

@@ -20,7 +20,6 @@ from .._calls._gaps import as_floats, as_numbers, places_with_gaps
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
 from .._functions._dispatch import dispatch, on_partitions
-from .._functions._rowwise import rowwise
 from .._functions._gather import gathered
 from .._functions._checked_method import CheckedMethod
 from .._functions._rowwise import rowwise

@@ -11,7 +11,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._computing import _collections
-from ..._conversion import _arrow, _logical
+from ..._conversion import _dtypes, _logical
 from ..._support._pandas_versions import IS_PANDAS_2, holds_strings
 from .._functions._meta import is_near
 from .._types._arrow_backed import arrow_times
@@ -49,7 +49,7 @@ def padded_directives() -> str:
 
 
 def name_of(dtype: Any) -> str:
-    return str(_abi.dk_type_name(_arrow.kind_of(dtype)).decode())
+    return str(_abi.dk_type_name(_dtypes.kind_of(dtype)).decode())
 
 
 def fits_zone(dtype: Any, form: str, utc: bool) -> bool:

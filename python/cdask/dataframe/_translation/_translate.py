@@ -11,7 +11,7 @@ import pandas as pd
 from ... import _abi, config
 from ..._binding._lifetime import Lazy
 from ..._computing import _replay
-from ..._conversion import _arrow, _logical
+from ..._conversion import _dtypes, _logical
 from . import _aggregates, _formatting, _objects  # noqa: F401 - they register their rules
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
 from ._conditions import ALWAYS, native
@@ -61,9 +61,9 @@ def as_stored(column: Any) -> tuple[Any, type, Any]:
         return native("astype", column, "str"), str, NAN if number == _abi.DK_TEXT else pd.NA
     if _logical.is_wide(dtype):
         raise Untranslatable("times outside 1677 to 2262")
-    if number == _arrow.DATE:
+    if number == _dtypes.DATE:
         return native("astype", column, NANOSECONDS), datetime.date, None
-    is_plain = isinstance(dtype, (np.dtype, pd.DatetimeTZDtype)) and number == _arrow.kind_of(dtype) and dtype != "uint64"
+    is_plain = isinstance(dtype, (np.dtype, pd.DatetimeTZDtype)) and number == _dtypes.kind_of(dtype) and dtype != "uint64"
     if is_plain and dtype.kind in "biuf":
         kind = {"b": bool, "f": float}.get(dtype.kind, int)
         return native("astype", column, PLAIN_TYPES[kind]), kind, None if kind is bool else NAN

@@ -14,7 +14,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ... import _abi
-from ..._conversion import _arrow, _logical
+from ..._conversion import _dtypes, _logical
 from ..._conversion._axes import kinds_of_levels, level_strings
 from ..._conversion._dtypes import backed_dtype, has_backed_form, has_mark, is_arrow_time
 from ..._conversion._retyping import marked, with_columns, with_levels
@@ -45,7 +45,7 @@ def without_mark(dtype: Any) -> Any:
 def arrow_dtype(kind: int) -> pd.ArrowDtype | None:
     """The dtype that any marked column has had in pandas."""
     if has_arrow_mark(kind) and is_masked(kind):
-        return pd.ArrowDtype(next(of for of, name in _arrow.NULLABLE_OF_ARROW.items() if name == _arrow.dtype(kind).name))
+        return pd.ArrowDtype(next(of for of, name in _dtypes.NULLABLE_OF_ARROW.items() if name == _dtypes.dtype(kind).name))
     return _logical.as_in_pandas(backed_dtype(kind))  # type: ignore[no-any-return]
 
 
@@ -78,7 +78,7 @@ def with_index_mark_of(made: Any, source: Any) -> Any:
     if not any(map(backed_dtype, kinds)):
         return made
     backed = {(name, plain) for name, kind in zip(level_strings(source._frame), kinds) if backed_dtype(kind)
-              for plain in (unmarked(kind), _abi.DK_TIMESTAMP if unmarked(kind) == _arrow.DATE else None)}
+              for plain in (unmarked(kind), _abi.DK_TIMESTAMP if unmarked(kind) == _dtypes.DATE else None)}
     levels = zip(level_strings(made._frame), kinds_of_levels(made._frame))
     return with_levels(made, {i: info(kind).marked for i, (name, kind) in enumerate(levels) if (name, kind) in backed})
 
@@ -126,7 +126,7 @@ class WithArrowTimes:
 
 def has_instants(dtype: Any) -> bool:
     """Whether it is a type of timestamps or dates."""
-    return dtype.kind == "M" or _arrow.is_dates(dtype) or _logical.name_of(dtype) == "date[wide]"
+    return dtype.kind == "M" or _dtypes.is_dates(dtype) or _logical.name_of(dtype) == "date[wide]"
 
 
 def iso_timestamp(string: str) -> pd.Timestamp:

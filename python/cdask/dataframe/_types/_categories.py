@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _arrow
+from ..._conversion import _dtypes
 from ..._conversion._dtypes import has_mixed_categories, knows_categories, lists_categories
 from ..._conversion._retyping import with_categories
 from ..._conversion._type_info import has_nullable_categories
@@ -77,10 +77,10 @@ def with_real_categories(example: Any, rows: Any, only_ordered: bool = False) ->
 def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
     categories = dtype_of(column).categories
-    of = _arrow.DATES if categories.inferred_type == "date" else categories.dtype
+    of = _dtypes.DATES if categories.inferred_type == "date" else categories.dtype
     if has_nullable_categories(column._kinds()[0]):
         return column.astype("string")
-    return column.astype(of if of.kind in "biufmM" or _arrow.is_dates(of) else STR)
+    return column.astype(of if of.kind in "biufmM" or _dtypes.is_dates(of) else STR)
 
 
 def needs_rows(column: Any) -> bool:

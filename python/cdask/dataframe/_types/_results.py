@@ -6,7 +6,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._conversion import _arrow, _carried, _labels, _logical
+from ..._conversion import _carried, _dtypes, _labels, _logical
 from ..._conversion._inference import are_uuids, type_of, unclear_columns
 from ..._conversion._pandas_schema import types_with_labels
 from ..._support._pandas_versions import holds_strings
@@ -58,7 +58,7 @@ def type_made(example: pd.Series, own: list[Any], before: Any) -> Any:
 
 def types_made(meta: Any, rows: Any) -> dict[Any, Any]:
     """types_of() for what a function makes of lazy `rows`."""
-    own = [of for of in map(_arrow.dtype, set(rows._kinds())) if _carried.is_carried(of)]
+    own = [of for of in map(_dtypes.dtype, set(rows._kinds())) if _carried.is_carried(of)]
     before = dict(zip(rows._names(), rows._types(), strict=True)) if own and meta.ndim == 2 else {}
     return {key: of for key, example in unclear_columns(meta) if (of := type_made(example, own, before.get(key))) is not None}
 

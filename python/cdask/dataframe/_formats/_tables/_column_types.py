@@ -12,7 +12,7 @@ import pyarrow as pa
 
 from .... import _abi
 from ...._binding._warnings import advise
-from ...._conversion import _arrow, _carried, _labels, _logical, _nested
+from ...._conversion import _carried, _dtypes, _labels, _logical, _nested
 from ...._conversion._uuids import UUID
 from ...._support._pandas_versions import is_str
 from ..._calls._gaps import is_placeholder
@@ -54,7 +54,7 @@ def arrow_type(dtype: Any) -> pa.DataType | None:
         return _nested.arrow_type(dtype)
     if _logical.name_of(dtype):
         return _logical.arrow_type(dtype)
-    if _arrow.is_dates(dtype):
+    if _dtypes.is_dates(dtype):
         return pa.date32()
     if _carried.is_carried(dtype):
         return pa.time64("us") if _carried.is_times(dtype) else None
