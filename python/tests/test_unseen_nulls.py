@@ -79,6 +79,12 @@ def test_the_warning_of_a_worker_reaches_the_client(tmp_path, package):
         assert "wrapped around" in pickle.loads(events.get(timeout=60)[1]["message"])
 
 
+def test_differences_with_known_nulls():
+    assert dd.from_arrow(pa.table({"n": [5, -5, None]})).diff().n.dropna().compute().tolist() == [-10]
+    with pytest.raises(OverflowError, match=ADVICE):
+        dd.from_arrow(pa.table({"n": [LARGE, -LARGE, None]})).n.diff().compute()
+
+
 def test_narrow_quotients():
     df = dd.from_pandas(pd.DataFrame({"a": [50_000, 1], "b": [1, 0]}, dtype="int32"), npartitions=1)
     assert ((df.a // 0).fillna(50_000) ** 2).compute().tolist() == [25 * 10**8] * 2

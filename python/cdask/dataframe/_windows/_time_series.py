@@ -295,7 +295,7 @@ class TimeSeries(Collection):
         def native(rows: Any) -> Any:
             if any(lacks_kernels(of) or of == "uint64" and rows.ndim == 2 for of in rows._types()):
                 return None
-            made = rows._like(_abi.dk_diff(rows._frame, periods))
+            made = checked_totals(rows._like(_abi.dk_diff(rows._frame, periods)), rows, "diff")
             return unsigned_diff(rows, periods).where(made.notna()) if rows._types() == ["uint64"] else made
         return by_column(self, native, lambda column: differences(column, periods))
 
