@@ -80,9 +80,8 @@ def test_the_warning_of_a_worker_reaches_the_client(tmp_path, package):
 
 
 def test_differences_with_known_nulls():
-    assert dd.from_arrow(pa.table({"n": [5, -5, None]})).diff().n.dropna().compute().tolist() == [-10]
-    with pytest.raises(OverflowError, match=ADVICE):
-        dd.from_arrow(pa.table({"n": [LARGE, -LARGE, None]})).n.diff().compute()
+    made = dd.from_arrow(pa.table({"n": [LARGE + 3, LARGE, -LARGE, None]})).diff().n
+    assert made.dropna().compute().tolist() == [-3, -2.0 * LARGE]
 
 
 def test_narrow_quotients():

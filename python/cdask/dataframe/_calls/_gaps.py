@@ -106,9 +106,9 @@ def may_get_gaps(column: Any) -> bool:
 
 
 def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = None) -> Any:
-    """`totals`, the result of the window method `name` of `terms`, which fail where integers with gaps have wrapped around.
+    """`totals`, the result of the cumulative method `name` of `terms`, which fail where integers with gaps have wrapped around.
     They are accumulated within `groups`, if given."""
-    kinds = {"cumsum": INTEGERS - NARROW, "cumprod": INTEGERS, "diff": frozenset([_abi.DK_INT64])}.get(name, frozenset())
+    kinds = {"cumsum": INTEGERS - NARROW, "cumprod": INTEGERS}.get(name, frozenset())
     names = [key for i, (key, kind) in enumerate(zip(terms._names(), terms._kinds(), strict=True))
              if kind in kinds and _abi.dk_frame_column_nulls(terms._frame, i) != _abi.DK_NULLS_NONE]
     if names and totals.ndim == 2:
@@ -118,14 +118,20 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
     if name == "cumsum":  # subtracting the last term from a sum that has wrapped around overflows, too
         prefix = "checked_" if has_gaps(terms) else "widened."
         return totals._like(called(f"{prefix}add", totals._like(called(f"{prefix}sub", totals, terms)), terms))
-    if name == "diff":  # pandas always has floats, but wraps complete integers around first
-        if not has_gaps(terms):
-            return totals
-        return totals._like(called("sub", terms, totals._like(called("checked_sub", terms, totals))))
     factors = terms.astype("float64")
     grouped = factors if groups is None else groups._of(factors)
     estimates = factors._like(_abi.dk_cumprod(grouped._frame))
     return totals._like(called("checked_total" if has_gaps(terms) else "widened.with_estimate", totals, estimates))
+
+
+def unwrapped_differences(made: Any, rows: Any, periods: int) -> Any:
+    """`made` is rows.diff(periods). Where int64 with gaps may have wrapped around, it gets the difference of floats."""
+    names = [name for i, (name, kind) in enumerate(zip(rows._names(), rows._kinds(), strict=True))
+             if kind == _abi.DK_INT64 and has_gaps(rows, i)]
+    if not names or rows.ndim == 2:
+        return made._assigned({name: unwrapped_differences(made[name], rows[name], periods) for name in names}) if names else made
+    estimates = rows.astype("float64").diff(periods)
+    return made.mask(estimates.abs() > 2.0**62, estimates)
 
 
 def places_with_gaps(thing: Any) -> dict[int, bool]:
