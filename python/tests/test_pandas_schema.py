@@ -4,6 +4,7 @@ import pickle
 from decimal import Decimal
 
 import pandas as pd
+import pyarrow as pa
 import pytest
 
 import cdask.dataframe as dd
@@ -83,3 +84,10 @@ def test_a_filtered_column_with_an_empty_partition_is_aligned(values):
 def test_a_mask_is_aligned_on_a_categorical_index():
     rows = pd.Series([1, 5], pd.CategoricalIndex(pd.cut([1, 5], 2)))
     pd.testing.assert_series_equal(dd.from_pandas(rows)[dd.from_pandas(rows > 4)].compute(), rows[rows > 4])
+
+
+@pytest.mark.parametrize("count", [0, 2])
+def test_a_column_of_the_null_type_rounds_no_decimal(count):
+    arrays = pa.nulls(count), pa.array([Decimal(10**24)])
+    parts = [dd.from_pandas(pd.Series(pd.arrays.ArrowExtensionArray(one)), npartitions=1) for one in arrays]
+    assert dd.concat(parts).dropna().compute().tolist() == [10**24]

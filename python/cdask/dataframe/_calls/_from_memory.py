@@ -178,8 +178,9 @@ def with_known_missing(rows, data, schema):
         return rows
     frame = rows if data.ndim == 2 else rows.to_frame("0")
     columns = [data] if data.ndim == 1 else [column for _, column in data.items()]
-    for i, (name, column) in enumerate(zip(frame._names(), columns)):
-        if i not in schema.columns and (column.dtype == np.float64 and len(column) or column.dtype == object) and column.isna().all():
+    for i, (name, column, kind) in enumerate(zip(frame._names(), columns, frame._kinds())):
+        has_no_type = column.dtype == object or column.dtype == pd.ArrowDtype(pa.null())
+        if i not in schema.columns and (kind == _abi.DK_FLOAT64 and len(column) or has_no_type) and column.isna().all():
             frame = frame._assigned({name: None if column.dtype == object else np.nan})
     return frame if data.ndim == 2 else frame["0"].rename(rows.name)
 
