@@ -71,6 +71,9 @@ class Program:
         if not isinstance(got, Exception) and is_widened(got[0], want):
             self.same_when_widened(step, *got)
             return
+        if isinstance(got, OverflowError) and self.wraps_beside_nulls(step, want):
+            self.refused += 1
+            return
         if isinstance(want, Exception) or isinstance(got, Exception):
             same_failure(got, want)
             self.refused += 1
@@ -90,6 +93,16 @@ class Program:
             if isinstance(want, (pd.Series, pd.DataFrame)) and want.index.equals(got[1].index):
                 assert any_types.shown(got[1]) == any_types.shown(want), f"{got[1]!r}, not {want!r}"
         self.refused += isinstance(got, Exception)
+
+    def wraps_beside_nulls(self, step, want):
+        """Whether the oracle has wrapped around in a column with nulls, where pandas has floats."""
+        def as_floats(column):
+            return column.astype("float64") if kind(column) in INTS else column
+
+        floats = outcome(lambda: step.answer({name: each(one, as_floats) if isinstance(one, HAS_COLUMNS) else one
+                                              for name, one in self.oracle.items()}))
+        return any(kind(ours) in INTS and ours.hasnans and not np.allclose(as_floats(ours), theirs, equal_nan=True)
+                   for ours, theirs in zip(columns_of(want), columns_of(floats)))
 
     def same_when_widened(self, step, lazy, got):
         """Columns with gaps have the values of the step on int64. The oracle cannot tell which columns once had gaps."""
