@@ -32,6 +32,7 @@ QUERIES: dict[str, Callable[[Any], Any]] = {
     "join on a level": lambda rows: groups_of(rows, ["name", "few"]).join(totals(rows)),
     "quantiles": lambda rows: rows.groupby("name")[["x", "id"]].quantile([0.1, 0.9]),
     "correlations": lambda rows: rows.groupby((rows.id // 2).rename("k"))[["x", "id"]].corr(),
+    "ordered extremes": lambda rows: rows.assign(o=(rows.id % 3).astype(ORDERED)).groupby("name").agg({"x": "max", "o": "max"}),
     "ordered values": lambda rows: rows.assign(o=(rows.id % 3).astype(ORDERED)).groupby("name").agg({"x": "max", "o": "first"})}
 
 

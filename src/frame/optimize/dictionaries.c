@@ -29,13 +29,13 @@ static bool is_output(const struct col *col)
     return col->kind == COL_SOURCE && col->rows && col->rows->regroup;
 }
 
-/* A level of an index has the categories that the index describes, and then the others that occur
- * in it. So has the union of such dictionaries. */
-static bool is_level(const struct col *col)
+/* A level of an index, or a recoded column, has the categories of its type, and then the others
+ * that occur in it. So has the union of such dictionaries. */
+static bool lists_categories(const struct col *col)
 {
     while (col && is_output(col) && keeps_all_rows(col->rows))
         col = only_input_of(col);
-    return col && is_call_of(col, FUNCTION_ROW_KEY_PART);
+    return col && (is_call_of(col, FUNCTION_ROW_KEY_PART) || is_call_of(col, FUNCTION_RECODE));
 }
 
 /* The column whose dictionary `col` has in every partition; NULL: it makes its own. */
@@ -84,7 +84,8 @@ static bool is_from_pieces(const struct col *col)
 
 bool dictionary_ignores_partitions(const struct col *col)
 {
-    return is_level(col) || is_from_aggregate(col) || is_from_one_table(col) || is_from_pieces(col);
+    return lists_categories(col) || is_from_aggregate(col) || is_from_one_table(col) ||
+           is_from_pieces(col);
 }
 
 bool passes_dictionary_on(const struct col *col)
@@ -114,7 +115,7 @@ bool ignores_dictionaries(const struct col *col)
         is_call_of(col, FUNCTION_ISIN))
         return is_string_or_category(col->inputs[0]) && is_string_or_category(col->inputs[1]);
     return col->function->joins_keys || is_null_test(col) || is_call_of(col, FUNCTION_WORDS) ||
-           is_call_of(col, FUNCTION_MISSING_OF) ||
+           is_call_of(col, FUNCTION_MISSING_OF) || is_call_of(col, FUNCTION_RECODE) ||
            (is_call_of(col, FUNCTION_ASTYPE) && col->type == DK_TEXT);
 }
 

@@ -10,8 +10,10 @@ import pandas as pd
 from ... import _abi
 from ..._binding._lifetime import Lazy
 from ..._conversion import _axes, _labels
-from ..._conversion._retyping import multi_index
+from ..._conversion._dtypes import knows_categories, lists_categories
+from ..._conversion._retyping import multi_index, with_categories
 from ..._support._pandas_versions import IS_PANDAS_2, is_str
+from .._calls._arguments import operand
 from .._calls._gaps import with_new_gaps
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
@@ -20,7 +22,7 @@ from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._functions._rowwise import rowwise
 from .._operations._group_keys import grouped
 from .._support._typed import type_with_na
-from .._types._categories import in_order_like
+from .._types._categories import dtype_of, is_ordered
 from .._types._level_categories import remember, with_known_index
 
 # What an aggregate is of a category without rows; others are missing.
@@ -209,6 +211,18 @@ def in_order_of_appearance(groups: Any, made: Any, of_nothing: list[Any]) -> Any
     rows = rows.sort_values(order)
     ordered = remember(named_like(made, columns_of(rows)[:len(columns)]), groups._keys)
     return ordered if groups._options.get("as_index", True) else with_keys_as_columns(ordered)
+
+
+def in_order_like(aggregate: Any, column: Any) -> Any:
+    """First or last values of `column`, with its categories if these are listed or ordered. An aggregate has only the values."""
+    if not (lists_categories(column.dtype) or is_ordered(column)):
+        return aggregate
+    if aggregate.dtype != "category":  # unlike astype(), a part of a row key can be made in pieces
+        key = made_of("row_key_with_missing", aggregate, [])
+        aggregate = made_of("row_key_part", key, [operand(0), operand("category")]).rename(aggregate.name)
+    if not knows_categories(column.dtype):
+        aggregate = with_categories(aggregate, dtype_of(column), _abi.DK_CATEGORIES_RECODED)
+    return aggregate._like(_abi.dk_astype(aggregate._frame, column._kinds()[0]))
 
 
 def named_like(made: Any, columns: list[Any]) -> Any:

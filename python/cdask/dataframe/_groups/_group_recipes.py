@@ -21,9 +21,9 @@ from .._functions._dispatch import dispatch
 from .._functions._whole_groups import Bound
 from .._operations._logical_methods import lacks_kernels
 from .._operations._reductions import judged, where
-from .._types._categories import in_order_like, is_ordered
+from .._types._categories import is_ordered
 from ._group_columns import aggregated_by_pandas
-from ._group_labels import OF_NOTHING, has_categories, named_like, strings_of
+from ._group_labels import OF_NOTHING, has_categories, in_order_like, named_like, strings_of
 from ._group_runs import comparable, numbered
 
 LARGE = 2.0**1022  # the difference of two such floats is finite

@@ -13,7 +13,6 @@ from ..._conversion import _labels
 from ..._support import _absent
 from .._aggregation import known
 from .._calls._arguments import label_list
-from .._types._categories import in_order_like
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase, constructs, new_frame, new_series
@@ -25,7 +24,7 @@ from ._group_aggregates import aggregate_method, aggregated, composed_or_reduced
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
 from ._group_labels import (OF_NOTHING, are_ordered_by_position, are_plain, as_visited, ascending_along, has_categories, labelled,
-                            named_like, with_keys_as_columns)
+                            in_order_like, named_like, with_keys_as_columns)
 from ._group_matrices import quantiles
 from ._grouped_rows import GroupRowMethods, reduced
 from .._support._earlier_calls import OF_GROUP_NUNIQUE, OF_GROUP_SPREAD, with_earlier_calls

@@ -6,25 +6,13 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi
 from ..._conversion import _dtypes
-from ..._conversion._dtypes import has_mixed_categories, knows_categories, lists_categories
-from ..._conversion._retyping import with_categories
+from ..._conversion._dtypes import has_mixed_categories, knows_categories
 from ..._conversion._type_info import has_nullable_categories
 from ..._conversion._words import OF_OBJECTS
 from ..._support._pandas_versions import STR, is_str
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
-
-
-def in_order_like(aggregate: Any, column: Any) -> Any:
-    """First or last values of `column`, with its categories if these are listed or ordered. An aggregate has only the values."""
-    if not (lists_categories(column.dtype) or is_ordered(column)):
-        return aggregate
-    aggregate = aggregate.astype("category")
-    if not knows_categories(column.dtype):
-        aggregate = with_categories(aggregate, dtype_of(column), _abi.DK_CATEGORIES_RECODED)
-    return aggregate._like(_abi.dk_astype(aggregate._frame, column._kinds()[0]))
 
 
 def first_dtype(column: Any, npartitions: int = 1) -> pd.CategoricalDtype:
