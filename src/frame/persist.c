@@ -196,9 +196,9 @@ static dk_frame keep(const struct persisting *persisting, const struct wish *wis
 {
     building_begin(persisting->dk);
     if (wish->first_pieces)
-        return hand_out_from(&wish->frame, 1, keep_pieces(persisting, wish));
+        return hand_out_like(wish->frame, keep_pieces(persisting, wish));
     if (wish->frame.expression->shape != SHAPE_DELAYED)
-        return hand_out_from(&wish->frame, 1, keep_rows(persisting, wish));
+        return hand_out_like(wish->frame, keep_rows(persisting, wish));
     dk_value result = dk_value_ref(persisting->results[wish->first]);
     const char *function = persisting->on_cluster ? CLUSTER_RESULT : KEPT_VALUE;
     dk_frame kept = dk_delayed(persisting->dk, function, &result, 1);

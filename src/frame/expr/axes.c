@@ -19,8 +19,7 @@ static bool shares_axis(const struct dk_expression *result, const struct dk_expr
     if (property == DK_COLUMNS_NAMES || property == DK_COLUMNS_DTYPE)
         return has_column_axis(result) && has_column_axis(input);
     return !input->rows->is_reduced && result->rows->index_type == input->rows->index_type &&
-           (result->rows->index_origin == input->rows->index_origin ||
-            result->rows->kind == ROWS_SOURCE /* persisted */);
+           result->rows->index_origin == input->rows->index_origin;
 }
 
 /* The value on which the inputs with that axis agree; else NULL. */
@@ -48,13 +47,27 @@ static dk_frame with_property(dk_frame frame, dk_axis_property property, const c
     return frame_intern_like(frame.dk, &wanted, frame.expression);
 }
 
-dk_frame hand_out_from(const dk_frame *inputs, size_t ninputs, dk_frame result)
+static dk_frame with_key_fields(dk_frame result, const struct dk_expression *first)
 {
-    const struct dk_expression *made = result.expression, *first = inputs[0].expression;
+    const struct dk_expression *made = result.expression;
     if (first->shape == SHAPE_SERIES && first->key_fields.nlevels && made->shape == SHAPE_SERIES &&
         made->rows != first->rows &&
         made->columns[0]->type == DK_TEXT) /* row keys that were filtered or moved */
-        result = frame_of_key(result.dk, made->rows, first->key_fields, made->columns[0]);
+        return frame_of_key(result.dk, made->rows, first->key_fields, made->columns[0]);
+    return result;
+}
+
+dk_frame hand_out_like(dk_frame input, dk_frame result)
+{
+    result = with_key_fields(result, input.expression);
+    for (dk_axis_property property = 0; property < NAXIS_PROPERTIES; property++)
+        result = with_property(result, property, input.expression->axes[property]);
+    return hand_out(result);
+}
+
+dk_frame hand_out_from(const dk_frame *inputs, size_t ninputs, dk_frame result)
+{
+    result = with_key_fields(result, inputs[0].expression);
     for (dk_axis_property property = 0; property < NAXIS_PROPERTIES; property++)
         result = with_property(result, property,
                                inherited(result.expression, inputs, ninputs, property));

@@ -233,6 +233,8 @@ void building_end(dk_context *dk);
 dk_frame hand_out(dk_frame frame);
 /* The same for a result that inherits the properties of its inputs' axes. */
 dk_frame hand_out_from(const dk_frame *inputs, size_t ninputs, dk_frame result);
+/* The same for a result that holds the rows and columns of `input`, and so has its axes. */
+dk_frame hand_out_like(dk_frame input, dk_frame result);
 /* Keeps the frame until dk_forget(). */
 void frame_hold(dk_frame frame);
 
