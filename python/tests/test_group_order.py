@@ -187,3 +187,22 @@ def test_describe_of_columns_with_one_name():
     df = dd.from_pandas(TABLE[["i", "c", "x", "x"]], npartitions=2)
     counts = df.groupby(["i", "c"], observed=False).describe().compute().iloc[:, 0]
     assert counts.tolist() == TABLE.groupby(["i", "c"], observed=PANDAS < (3, 0)).x.count().tolist()
+
+
+def renumbered(sizes, sign):
+    table = pd.DataFrame({"k": sign * np.repeat(range(len(sizes)), sizes), "x": 1.5}, 100 + np.arange(sum(sizes)))
+    method = METHODS["series of several lengths"]
+    return (method(dd.from_pandas(table, npartitions=4).groupby("k"), lambda meta: {"meta": meta}),
+            method(table.groupby("k"), lambda meta: {}))
+
+
+@pytest.mark.parametrize("sizes", [[9, 2, 3, 2, 1, 3], [9, 10, 11]])
+def test_a_group_alone_in_its_partition_does_not_name_a_level(sizes):
+    got, wanted = renumbered(sizes, 1)
+    pd.testing.assert_series_equal(got.compute(scheduler="sync"), wanted)
+
+
+@pytest.mark.parametrize("sign", [1, -1])
+def test_series_of_several_lengths_do_not_become_rows(sign):
+    with pytest.raises(TypeError, match="the function returned"):
+        renumbered([12, 1, 1, 1, 1], sign)[0].compute(scheduler="sync")

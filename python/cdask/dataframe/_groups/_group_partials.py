@@ -68,8 +68,13 @@ class PartialResults:
             if partition[DIFFER].iloc[0]:
                 return stacked([filler if one is None else one for one in results], grouped, None)
             results = results if any(one is not None for one in results) else [filler] * len(results)
-        remaining = iter(results)
+        remaining = map(unnamed, results) if partition[COUNT].iloc[0] == 1 else iter(results)
         return self.apply(grouped, lambda *args, **options: next(remaining))
+
+
+def unnamed(result: Any) -> Any:
+    """pandas makes a row of the Series of an only group, and would give the name of the Series to its labels."""
+    return result.rename(None) if isinstance(result, pd.Series) else result
 
 
 def stacked(results: list[Any], grouped: Any, name: Any) -> Any:

@@ -33,7 +33,7 @@ from ._group_counts import value_counts
 from ._group_labels import are_plain, are_sorted, as_visited, has_categories, row_key_of
 from ._group_matrices import correlations, covariances
 from ._group_order import IS_REAL, POSITION, NumberedGroups, in_order_of_rows, with_positions, with_sort_keys
-from ._group_partials import COUNT, PartialResults, widened
+from ._group_partials import COUNT, PartialResults, unnamed, widened
 from ._group_recipes import aggregate, of_distinct_values
 from ._group_slices import transformed, with_columns_read
 from ._group_tops import tops
@@ -164,6 +164,7 @@ class ByGroup:
         self.joins_results = self.is_series and function.is_transform_by_python() and not any(map(has_categories, groups._keys))
         self.empty: Any = None
         self.is_declared = False  # `empty` is what the user's meta says, which the results may correct
+        self.is_declared_series = False
         self.partials: Any = None  # what has reduced the rows, if they are not all
 
     def expect(self, example: Any) -> None:
@@ -223,6 +224,22 @@ class ByGroup:
         made = self.result_of(self.groups_of(rows, numbered.key(), observed=False, sort=True), rows)
         return numbered.labelled(made) if len(made) else self.empty
 
+    def run(self, grouped: Any) -> Any:
+        _, args, options = self.function.calls[0]
+        if self.joins_results:
+            return transformed(grouped, *args, **options)
+        may_become_row = not self.is_series and isinstance(self.empty, pd.Series) and grouped.ngroups == 1
+        if may_become_row and (call := partials_of(self.function)):
+            return call.apply(grouped, lambda *args, **options: unnamed(call.func(*args, **options)))
+        return self.function(grouped)
+
+    def check_labels(self, made: Any) -> None:
+        """Series that have become rows, against `meta`, are pandas' result only if all groups have the same labels."""
+        are_rows = made.ndim == self.empty.ndim == 2 and made.index.nlevels == len(self.key_names)
+        if are_rows and len(made.columns.symmetric_difference(self.empty.columns, sort=False)):
+            raise TypeError("the function returned Series with the same index for some groups, and with another one for "
+                            "others: return DataFrames, for example with to_frame()")
+
     def result_of(self, grouped: Any, partition: pd.DataFrame) -> Any:
         nkeys, index = len(self.key_names), grouped.obj.index
         if self.empty is not None and self.method not in (*SOME_ROWS, *ONE_A_ROW) and not grouped.ngroups:
@@ -232,9 +249,7 @@ class ByGroup:
         if self.partials:
             made = self.partials.combined(grouped, partition)
         else:
-            _, args, options = self.function.calls[0]
-            made = called_once(self.site, [partition], lambda: transformed(grouped, *args, **options) if self.joins_results
-                               else self.function(grouped))
+            made = called_once(self.site, [partition], lambda: self.run(grouped))
         if made is None:
             return self.empty
         if self.method == "resample" and self.shows_user and made.index.nlevels == nkeys and has_bins_as_columns(made):
@@ -245,9 +260,9 @@ class ByGroup:
             return nullable(self.empty.reindex(grouped.size().index), self.empty.dtype) if has_scalars else self.empty
         is_alone = len(made) == 1 and (not self.partials or partition[COUNT].iloc[0] == 1)
         if self.method == "apply" and isinstance(self.empty, pd.Series) and isinstance(made, pd.DataFrame) and is_alone:
-            if self.index_names == [None] and made.columns.isin(index).all():  # pandas has put the name of the Series there
-                made = made.rename_axis(columns=[None] * made.columns.nlevels)
             return under_each_other(made, self.by.get("group_keys", True), self.empty.name)
+        if self.method == "apply" and self.is_declared_series:
+            self.check_labels(made)
         if self.method in SOME_ROWS:
             return pd.Series(index.isin(made.index), partition.index)
         if self.empty is not None and self.method not in ONE_A_ROW and 1 < made.index.nlevels == self.empty.index.nlevels:
@@ -471,6 +486,7 @@ def called_with(groups: Any, function: Called, rows: DataFrame, nlevels: int, me
         return partials.reduced(all_rows, ByGroup(groups, function, nlevels), together(groups)[0])
     if meta is not None and function.runs_user_code:
         call.empty, call.is_declared = declared_example(call, rows, groups, meta), True
+        call.is_declared_series = call.empty.ndim == 1
         is_settled = call.method in SOME_ROWS or call.method in ONE_A_ROW and all(call.empty.dtypes == "float64")
         return finish(mapped(mapping_of(inputs(), call), call.empty, not is_settled))
     example = with_real_categories(rows._example(), together(groups)[0], only_ordered=True)
