@@ -348,3 +348,20 @@ def test_to_sql_streams_and_drops_no_rows_of_others(tmp_path):
         rows.to_sql("t", f"sqlite:///{tmp_path / 'db'}", index=False, method=insert_one_more)
     with contextlib.closing(sqlite3.connect(tmp_path / "db")) as connection:
         assert connection.execute("select min(n) from t").fetchone() == (-1,)
+
+
+def test_a_stopped_run_leaves_an_offered_result_to_the_next():
+    def run(journal, name, result):
+        with _kept_results.holding(_kept_results.Ticket(journal, name, 1000, None, frozenset())):
+            return _kept_results.once("site", None, lambda: result, len)
+
+    try:
+        run("look", "first", "offered")
+        _kept_results.learn(["look"], {key: [place] for key, place in _kept_results.listed("look", None)[0]}, True)
+        _kept_results.listed("work", ["stopped"])
+        with pytest.raises(RuntimeError, match="restarted"):
+            run("work", "stopped", "called again")
+        assert run("work", "restart", "called again") == "offered"
+    finally:
+        _kept_results.forget("look")
+        _kept_results.forget("work")

@@ -9,6 +9,7 @@ import contextlib
 import contextvars
 import dataclasses
 import fcntl
+import functools
 import itertools
 import os
 import pickle
@@ -125,10 +126,7 @@ def once(site: Any, inputs: Any, call: Callable[[], Any], size_of: Callable[[Any
     with holding(False):  # what the call submits or computes is its own
         if held and (found := claimed(store_of(held.journal), held.run, site, inputs)):
             return copied(found[0])
-        for source in list(offered.values()):
-            if found := claimed(source, NEXT_RUN, site, inputs):
-                call = found.pop
-                break
+        call = functools.partial(offered_or_called, site, inputs, call)
         if not held:
             return call()
         if held.folder:
@@ -145,6 +143,14 @@ def once(site: Any, inputs: Any, call: Callable[[], Any], size_of: Callable[[Any
         finally:
             with _lock:
                 store.running -= 1
+
+
+def offered_or_called(site: Any, inputs: Any, call: Callable[[], Any]) -> Any:
+    """A claim frees the offered result, so it counts as a call: a run must not stop before it has kept the result."""
+    for source in list(offered.values()):
+        if found := claimed(source, NEXT_RUN, site, inputs):
+            return found[0]
+    return call()
 
 
 def begin_call(held: Ticket) -> Store:
