@@ -1,5 +1,6 @@
 """Categories that are no strings in files, columns of intervals, and the empty label."""
 import datetime
+import pickle
 
 import pandas as pd
 import pytest
@@ -59,3 +60,9 @@ def test_to_frame_keeps_the_empty_label():
     for call in (lambda s: s.to_frame(""), lambda s: s.rename("").to_frame(), lambda s: s.index.to_frame(name=""),
                  lambda s: s.to_frame()):
         pd.testing.assert_frame_equal(call(rows).compute(), call(column))
+
+
+def test_a_scalar_of_a_column_with_any_label_is_pickled():
+    label = frozenset("ab")
+    rows = dd.from_pandas(pd.DataFrame({label: [1, 2]}), npartitions=2)
+    assert pickle.loads(pickle.dumps(rows[label].sum().persist())).compute() == 3

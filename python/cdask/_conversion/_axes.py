@@ -107,7 +107,10 @@ def kinds_of_levels(frame: Any) -> list[int]:
 
 
 def level_strings(frame: Any) -> list[bytes | None]:
-    return [_abi.dk_frame_column_name(level._frame, 0) for level in index_levels(frame)]
+    try:
+        return [_abi.dk_frame_column_name(level._frame, 0) for level in index_levels(frame)]
+    except ValueError:  # a scalar has no index
+        return []
 
 
 def column_strings(frame: Any) -> list[bytes | None]:
