@@ -66,3 +66,16 @@ def test_a_scalar_of_a_column_with_any_label_is_pickled():
     label = frozenset("ab")
     rows = dd.from_pandas(pd.DataFrame({label: [1, 2]}), npartitions=2)
     assert pickle.loads(pickle.dumps(rows[label].sum().persist())).compute() == 3
+
+
+@pytest.mark.filterwarnings("ignore:.*meta.*")
+def test_a_function_gets_mixed_categories_as_they_are():
+    column = dd.from_pandas(pd.Series(["a", 12, "12", "b"], dtype="category"), npartitions=2)
+    assert column.apply(lambda value: value == 12).compute().tolist() == [False, True, False, False]
+
+
+@pytest.mark.parametrize("method", ["mean", "cumsum"])
+def test_a_key_with_a_padded_label_is_not_aggregated(method):
+    table = pd.DataFrame({("k", ""): [1, 1, 2], ("x", "y"): [1.0, 2.0, 4.0]})
+    found = getattr(dd.from_pandas(table, npartitions=2).groupby("k"), method)().compute()
+    pd.testing.assert_frame_equal(found, getattr(table.groupby("k"), method)())

@@ -31,6 +31,14 @@ def is_column(key: Series, rows: Any) -> bool:
     return one == other
 
 
+def labels_of_key(key: Series, rows: Any) -> list[Any]:
+    """The label of the column of `rows` that `key` is, if any. rows["k"] is the column ("k", "")."""
+    if is_column(key, rows):
+        return [key.name]
+    return [name for name in rows._names() if isinstance(name, tuple) and set(name[1:]) == {""}
+            and key.name in {name[0]} and is_column(key.rename(name), rows)]
+
+
 def key_of(rows: Any, by: Any) -> Any:
     """One key.   Errors: KeyError, TypeError, ValueError."""
     if isinstance(by, (FrameBase, pd.DataFrame)):
@@ -85,7 +93,7 @@ def grouped(rows: Any, keys: list[Series], options: dict[str, Any], all_rows: An
         (rows, keys), options = with_unified_keys(rows, keys), {**options, "is_unified": True}
     own = rows
     if all_rows is None and isinstance(rows, FrameBase):
-        taken = {key.name for key in keys if is_column(key, rows)}
+        taken = {name for key in keys for name in labels_of_key(key, rows)}
         own = rows[[name for name in rows._names() if name not in taken]] if taken else rows
     used = keys
     if "positions" in options:  # the groups are those of the numbered rows if a key is

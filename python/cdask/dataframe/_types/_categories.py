@@ -65,6 +65,8 @@ def with_real_categories(example: Any, rows: Any, only_ordered: bool = False) ->
 def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
     categories = dtype_of(column).categories
+    if categories.inferred_type in ("mixed", "mixed-integer"):  # 12 is not "12"
+        return column.astype(object)
     of = _dtypes.DATES if categories.inferred_type == "date" else categories.dtype
     if has_nullable_categories(column._kinds()[0]):
         return column.astype("string")
