@@ -116,9 +116,8 @@ def get_dummies(data: Any, prefix: Any = None, prefix_sep: str = "_", dummy_na: 
     if not hasattr(data, "columns"):
         found: dict[Any, pd.Index] = {None: values_of(data)}
         made = rowwise(indicated, data, found, options, meta=indicated(without_values(data._example(), found), found, options))
-        if data.dtype == "category" and not prefix:
-            return _axes.with_property(made, _axes.DTYPE, pd.CategoricalDtype(found[None], data.cat.ordered))
-        return made
+        labels = pd.CategoricalDtype(found[None], data.cat.ordered) if data.dtype == "category" and not prefix else None
+        return _axes.with_property(made, _axes.DTYPE, labels)
     chosen = columns
     if chosen is None:
         chosen = [name for name, of in zip(data._names(), data._types()) if not hasattr(of, "itemsize") or of.kind == "O"]
