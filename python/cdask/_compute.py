@@ -404,7 +404,8 @@ def perform(options, function, *arguments, discard=None):
         _context.settle_optimizer()
         only_plans = function is _abi.dk_explain_with or function is _abi.dk_frame_graph_with
         expressions = call.frames, [getattr(one, "handles", one) for one in arguments[:1]]  # a record must keep no lazy object
-        with contextlib.nullcontext() if only_plans else journaled(options, expressions, function is _abi.dk_persist):
+        frames = arguments[0] if arguments and hasattr(arguments[0], "handles") else ()
+        with contextlib.nullcontext() if only_plans else journaled(options, expressions, function is _abi.dk_persist, frames):
             _perform(options, call)
     except BaseException as problem:
         if isinstance(problem, _replay.Misfit):
@@ -417,13 +418,13 @@ def perform(options, function, *arguments, discard=None):
         options.caller.failures.close()
 
 
-def journaled(options, expressions, has_futures):
+def journaled(options, expressions, has_futures, frames=()):
     """A block whose tasks keep their results, if the running call may have to restart."""
     if options.is_streamed or not _replay.is_recording():
         return _kept_results.holding(None if options.is_streamed else False)
     journal = _replay.journal()
     journal.is_reachable &= not options.foreign_get
-    _replay.prepare(False, options.scheduler)
+    _replay.prepare(False, options.scheduler, lambda guess: not frames or _commits.runs_check(frames, guess.check))
     if not _replay.may_repeat_effects():
         return _kept_results.holding(False)
     journal.expressions.append(expressions)

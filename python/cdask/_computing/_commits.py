@@ -26,6 +26,17 @@ def has_check(value: Any, check: int | bytes) -> bool:
     return isinstance(thing, bytes) and check in thing
 
 
+def runs_check(frames: Any, check: int | bytes) -> bool:
+    """Whether computing the frames makes the call of Guess.check, which projection pushdown may drop."""
+    graph, keys, count = _abi.graph_p(), (_abi.dk_task_id * len(frames))(), ctypes.c_size_t()
+    _errors.call(_abi.dk_frame_graph, frames, len(frames), ctypes.byref(graph), keys)
+    try:
+        return any(has_check(one, check) for task in range(_abi.dk_graph_ntasks(graph))
+                   for one in _abi.dk_graph_arguments(graph, _abi.dk_task_id(task), ctypes.byref(count))[:count.value])
+    finally:
+        _abi.dk_graph_free(graph)
+
+
 class Discarding(_tasks.Call):
     """A call that waits for its arguments, and converts none."""
 

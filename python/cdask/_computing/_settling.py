@@ -1,7 +1,7 @@
 """Decides guesses before a computation, where a restart would be impossible or would repeat calls."""
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._binding._warnings import advise
@@ -64,11 +64,13 @@ def probes_before_calls(last: Step) -> dict[Guess, Probe]:
         guess: guess.probe for step in feeding for guess in step.guesses.values() if guess.probe and not guess.correction}
 
 
-def open_before_calls(last: Step) -> list[Step]:
+def open_before_calls(last: Step, is_used: Callable[[Guess], bool]) -> list[Step]:
     """The steps whose objects have not shown their type, and go to a user's function. A partition of missing values fits any
     guess, so it would reach that function once as strings, and again in the real type."""
+    if any(step.recorder and step.recorder.takes_part for step in steps_up_to(last)):
+        return []
     return [step for step in steps_before(*(step for step in steps_up_to(last) if step.sites))
-            if any(guess.look and guess.has_open_objects for guess in step.guesses.values())]
+            if any(guess.look and guess.has_open_objects and is_used(guess) for guess in step.guesses.values())]
 
 
 def keep_results_of_groups() -> None:
@@ -77,7 +79,7 @@ def keep_results_of_groups() -> None:
         journal().keeps_all = True
 
 
-def prepare(settles: bool = False, scheduler: Any = None) -> None:
+def prepare(settles: bool = False, scheduler: Any = None, is_used: Callable[[Guess], bool] = lambda guess: True) -> None:
     """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
     first results have to confirm weak guesses."""
     step = _running.call
@@ -93,7 +95,7 @@ def prepare(settles: bool = False, scheduler: Any = None) -> None:
             raise Unprepared(scheduler)
         if any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step):
             raise Unprepared(scheduler, steps_before(step))
-        if journal().is_reachable and (steps := open_before_calls(step)):
+        if journal().is_reachable and (steps := open_before_calls(step, is_used)):
             raise Unprepared(scheduler, steps)
 
 
