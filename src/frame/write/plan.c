@@ -167,13 +167,13 @@ dk_status write_plan_describe(struct write_plan *plan, dk_frame frame, struct ar
 {
     const struct dk_expression *expression = frame.expression;
     int32_t count = expression->ncolumns;
-    int32_t nlevels = dk_frame_index_nlevels(frame);
+    struct index_fields index = expression->rows->index_fields;
+    int32_t nlevels = index.nlevels ? index.nlevels : 1;
     char *id = arena_alloc(arena, STAGING_ID_SIZE);
     char *nullables = arena_calloc(arena, (size_t)count + (size_t)nlevels + 1);
     if (!id || !nullables)
         return error_nomem(err);
     staging_new_id(id);
-    struct index_fields index = expression->rows->index_fields;
     const struct level only = {.type = expression->rows->index_type};
     const struct level *levels = index.nlevels ? index.levels : &only;
     bool has_dates = keeps_dates(plan, expression, levels, nlevels);

@@ -22,7 +22,8 @@ static void test_shown(void **state)
 
 static dk_status round_trips(struct memory *memory)
 {
-    static const char *const encodings[] = {"day", "\001" SALES_2024, "\001e1:al[7]<1:z1:a:i+1+0:"};
+    static const char *const encodings[] = {"day", ("\001" SALES_2024),
+                                            "\001e1:al[7]<1:z1:a:i+1+0:"};
     struct arena arena;
     arena_init(&arena, memory);
     const char *suffixed = label_with_suffix(&arena, SALES_2024, "_x");
