@@ -42,12 +42,24 @@ bool host_thread_is_wanted(dk_context *dk)
     return find_host(dk) != NULL;
 }
 
+/* The value lives as long as its thread, also an idle one. It has its own ledger, so that the
+ * context's memory use does not depend on when threads end. */
+static dk_status work_value(const dk_context *dk, struct work *work, dk_value *out)
+{
+    struct memory *memory = memory_new(&dk->memory->allocator, 0);
+    if (!memory)
+        return DK_ENOMEM;
+    dk_status status = value_object(memory, &work_type, work, out);
+    memory_close(memory);
+    return status;
+}
+
 void host_thread_run(dk_context *dk, void (*run)(void *self), void *self)
 {
     struct work work = {run, self, false};
     const struct function *host = find_host(dk);
     dk_value argument, result = dk_value_null();
-    if (host && value_object(dk->memory, &work_type, &work, &argument) == DK_OK) {
+    if (host && work_value(dk, &work, &argument) == DK_OK) {
         dk_task task = {.context = dk, .function = host};
         dk_error err = {0};
         if (host->call(&task, &argument, 1, &result, &err) == DK_OK)
