@@ -33,6 +33,11 @@ DK_API void dk_digest(const void *data, size_t nbytes, char out[33]);
  * values are ignored. Blocks: until the thread has no more work. */
 DK_API void dk_thread_run(dk_value work);
 
+/* Ends the context's idle threads, and keeps none from now on. An interpreter that cannot close its
+ * context calls this before it shuts down, since idle threads wait inside "python.thread".
+ * Computations may be running, and may follow. Blocks: until the idle threads have ended. */
+DK_API void dk_end_idle_threads(dk_context *dk);
+
 #ifdef __cplusplus
 }
 #endif

@@ -109,6 +109,8 @@ def _close():
         for gate in _finalizers:
             gate.__setstate__((id, (), None, None))  # which does nothing
         _abi.dk_close(handle)
+    else:  # Python would kill them inside the library when they wake up
+        _abi.dk_end_idle_threads(_handle)
 
 
 def memory():

@@ -1,4 +1,5 @@
 """A thread keeps its thread-local objects from task to task, as in Dask. pyproj crashes otherwise."""
+import subprocess
 import sys
 import threading
 
@@ -17,3 +18,23 @@ def test_a_thread_has_one_state():
 
     states = {one for _ in range(3) for one in cdask.compute(*map(cdask.delayed(state), range(6)), num_workers=2)}
     assert len(states) == len({thread for thread, _ in states})
+
+
+def test_no_idle_thread_is_inside_the_interpreter_when_it_ends():
+    """A daemon thread keeps the context open. Computing still works in later exit handlers."""
+    program = f"""if True:
+        import atexit, sys, threading
+        sys.path[:] = {sys.path}
+        import cdask
+
+        both = threading.Barrier(2)
+
+        def compute():
+            return sum(cdask.compute(*(cdask.delayed(lambda: both.wait())() for _ in range(2)), num_workers=2))
+
+        atexit.register(lambda: print(len(sys._current_frames()), compute()))
+        threading.Thread(target=threading.Event().wait, daemon=True).start()
+        compute()
+    """
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)
+    assert done.stdout == "2 1\n", done.stderr

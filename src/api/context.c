@@ -1,6 +1,7 @@
 /* Opening and closing a context. */
 #include <stdlib.h>
 
+#include <cdask/binding.h>
 #include <cdask/diagnostics.h>
 
 #include "api/memory_budget.h"
@@ -121,6 +122,12 @@ dk_context *dk_open(const dk_options *options)
 {
     dk_context *dk = NULL;
     return dk_open_with(options, &dk, NULL) == DK_OK ? dk : NULL;
+}
+
+void dk_end_idle_threads(dk_context *dk)
+{
+    if (dk)
+        thread_pool_close(dk->threads);
 }
 
 void dk_close(dk_context *dk)

@@ -16,16 +16,24 @@ void thread_pool_init(struct thread_pool *pool)
     pthread_cond_init(&pool->ended, NULL);
 }
 
-void thread_pool_deinit(struct thread_pool *pool)
+void thread_pool_close(struct thread_pool *pool)
 {
     pthread_mutex_lock(&pool->lock);
     pool->is_closing = true;
     pthread_cond_broadcast(&pool->queued);
-    while (pool->nthreads)
+    while (pool->nthreads > pool->nrunning)
         pthread_cond_wait(&pool->ended, &pool->lock);
+    bool joins = pool->has_unjoined;
+    pthread_t last = pool->unjoined;
+    pool->has_unjoined = false;
     pthread_mutex_unlock(&pool->lock);
-    if (pool->has_unjoined)
-        pthread_join(pool->unjoined, NULL);
+    if (joins)
+        pthread_join(last, NULL);
+}
+
+void thread_pool_deinit(struct thread_pool *pool)
+{
+    thread_pool_close(pool);
     pthread_cond_destroy(&pool->ended);
     pthread_cond_destroy(&pool->queued);
     pthread_mutex_destroy(&pool->lock);
@@ -77,6 +85,9 @@ static void run_job(struct thread_pool *pool, struct thread_job *job)
     sigset_t before;
     dequeue(pool, job);
     job->state = JOB_RUNNING;
+    pool->nrunning++;
+    if (pool->is_closing)
+        pthread_cond_broadcast(&pool->ended);
     pool->nidle--;
     pthread_mutex_unlock(&pool->lock);
     signals_let_go(&job->mask);
@@ -84,6 +95,7 @@ static void run_job(struct thread_pool *pool, struct thread_job *job)
     signals_hold(&before);
     pthread_mutex_lock(&pool->lock);
     pool->nidle++;
+    pool->nrunning--;
     job->state = JOB_DONE;
     pthread_cond_broadcast(&pool->ended);
 }

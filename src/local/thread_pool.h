@@ -27,6 +27,7 @@ struct thread_pool {
     struct thread_job *jobs;
     int32_t nqueued;
     int32_t nidle;
+    int32_t nrunning; /* jobs */
     int32_t nthreads;
     bool is_closing;
     void (*deferred)(void *self); /* NULL: no call is waiting */
@@ -38,6 +39,8 @@ struct thread_pool {
 };
 
 void thread_pool_init(struct thread_pool *pool);
+/* Ends the threads that run no job, and waits for them. From now on no thread stays idle. */
+void thread_pool_close(struct thread_pool *pool);
 /* All jobs have been joined. No thread of the pool exists when it returns. */
 void thread_pool_deinit(struct thread_pool *pool);
 

@@ -573,6 +573,7 @@ static dk_status large_buffers(dk_context *dk, struct trial *trial)
     dk_digest(bytes, sizeof(bytes), digest);
     assert_int_equal(strspn(digest, "0123456789abcdef"), 32);
     dk_thread_run(dk_value_null());
+    dk_end_idle_threads(NULL);
     DK_TRY(dk_register_type(dk, &buffer_type, NULL));
     DK_TRY(open_client(dk, &client));
     dk_status status = dk_value_object(dk, &buffer_type, bytes, &value);
