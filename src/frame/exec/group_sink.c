@@ -7,6 +7,7 @@
 #include "column/kernels/hash/hash_table.h"
 #include "column/table.h"
 #include "frame/exec/partials.h"
+#include "frame/exec/program_errors.h"
 #include "graph/task_warn.h"
 
 /* After so many rows the groups are counted, and again whenever there are twice as many rows. From
@@ -61,6 +62,19 @@ dk_status pass_groups(const struct program *program, const struct sink *sink, st
     return status;
 }
 
+/* Each search goes through all steps, so only errors get these names. */
+static void name_inputs(const struct program *program, const struct sink *sink, const char **names)
+{
+    const struct agg_spec *specs = sink->specs.data;
+    const int32_t *registers = sink->registers.data;
+    for (size_t i = 0; i < sink->specs.count; i++) {
+        const char *name = specs[i].agg == AGG_SIZE
+                               ? NULL
+                               : register_origin_name(program, registers[specs[i].input]);
+        names[i] = name ? name : "";
+    }
+}
+
 dk_status pass_groups_table(const struct program *program, const struct sink *sink,
                             const struct groups *groups, const dk_task *task, dk_table **out,
                             dk_error *err)
@@ -73,6 +87,10 @@ dk_status pass_groups_table(const struct program *program, const struct sink *si
         names[i] = "";
     dk_table *unnamed = NULL;
     dk_status status = groups_result(groups, names, NULL, false, &unnamed, err);
+    if (status == DK_EOVERFLOW) {
+        name_inputs(program, sink, names);
+        status = groups_result(groups, names, NULL, false, &unnamed, err);
+    }
     if (status == DK_OK &&
         table_relabel(unnamed, 0, sink->grouped->index_fields, unnamed->index, out) != DK_OK)
         status = error_nomem(err);

@@ -17,7 +17,7 @@ const char *column_origin_name(const struct col *col)
     return col && col->text && *col->text ? col->text : NULL;
 }
 
-static const char *name_of_register(const struct program *program, int32_t reg)
+const char *register_origin_name(const struct program *program, int32_t reg)
 {
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
@@ -32,7 +32,7 @@ void step_name_columns(const struct program *program, const struct step *step, d
     const char *names[2] = {NULL, NULL};
     char message[DK_ERROR_MESSAGE_MAX];
     for (int32_t i = 0; i < step->ninputs && !names[1]; i++) {
-        const char *name = name_of_register(program, step->inputs[i]);
+        const char *name = register_origin_name(program, step->inputs[i]);
         if (name && (!names[0] || strcmp(name, names[0]) != 0))
             names[names[0] != NULL] = name;
     }

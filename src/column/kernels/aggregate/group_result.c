@@ -44,19 +44,23 @@ static dk_status sort_keys(const struct groups *groups, int64_t *order, int64_t 
     return status;
 }
 
-static dk_status refuse_overflow(enum agg agg, dk_error *err)
+static const char *overflow_message(enum agg agg)
 {
     if (agg == AGG_CHECKED_SUM || agg == AGG_WATCHED_SUM)
-        return error_set(err, DK_EOVERFLOW,
-                         "a sum does not fit 64 bits, and pandas has floats here because values "
-                         "can be missing: convert the column with astype(\"float64\")");
+        return "a sum does not fit 64 bits, and pandas has floats here because values "
+               "can be missing: convert the column with astype(\"float64\")";
     if (agg == AGG_DECIMAL_SUM)
-        return error_set(err, DK_EOVERFLOW,
-                         "a sum of decimals has more than 38 digits: round() them, or convert them "
-                         "to float64 with astype()");
-    return error_set(err, DK_EOVERFLOW,
-                     "a sum or standard deviation of durations is outside the range of 64-bit "
-                     "nanoseconds (292 years): divide the durations first");
+        return "a sum of decimals has more than 38 digits: round() them, or convert them "
+               "to float64 with astype()";
+    return "a sum or standard deviation of durations is outside the range of 64-bit "
+           "nanoseconds (292 years): divide the durations first";
+}
+
+static dk_status refuse_overflow(enum agg agg, const char *name, dk_error *err)
+{
+    if (!name || !*name)
+        return error_set(err, DK_EOVERFLOW, "%s", overflow_message(agg));
+    return error_set(err, DK_EOVERFLOW, "%s (column '%s')", overflow_message(agg), name);
 }
 
 static int32_t count_columns(const struct groups *groups)
@@ -65,11 +69,12 @@ static int32_t count_columns(const struct groups *groups)
 }
 
 static dk_status make_columns(const struct groups *groups, const int64_t *order, int64_t n,
-                              struct column **columns, dk_error *err)
+                              const char *const *names, struct column **columns, dk_error *err)
 {
     for (int32_t i = 0; i < count_columns(groups); i++) {
         dk_status status = make_column(groups, &groups->specs[i], order, n, &columns[i]);
-        DK_TRY(status == DK_EOVERFLOW ? refuse_overflow(groups->specs[i].agg, err) : status);
+        DK_TRY(status == DK_EOVERFLOW ? refuse_overflow(groups->specs[i].agg, names[i], err)
+                                      : status);
     }
     return DK_OK;
 }
@@ -97,7 +102,7 @@ dk_status groups_result(const struct groups *groups, const char *const *names, c
     if (status == DK_OK)
         status = sort_keys(groups, order, n, &index);
     if (status == DK_OK)
-        status = make_columns(groups, order, n, columns, err);
+        status = make_columns(groups, order, n, names, columns, err);
     if (status == DK_OK)
         status = table_new(memory, n, count_columns(groups), names, columns,
                            groups->has_key ? key_name : NULL, index, is_series, out);
