@@ -84,6 +84,35 @@ def test_differences_with_known_nulls():
     assert made.dropna().compute().tolist() == [-3, -2.0 * LARGE]
 
 
+@pytest.mark.parametrize("source", [from_csv, from_function, from_arrow])
+@pytest.mark.parametrize("call", [lambda df: df.diff().n, lambda df: df.groupby("k").n.diff(-1)])
+def test_differences_do_not_wrap(tmp_path, source, call):
+    rows = rows_of(LARGE, None)
+    rows.loc[1, "n"] = -LARGE
+    assert call(source(rows, tmp_path)).compute().dropna().tolist() == call(rows.astype("float64")).dropna().tolist()
+
+
+@pytest.mark.parametrize("call", [lambda df: df.eval("n.abs() * 4"), lambda df: df.query("`n`.abs() * 4 > 9").k,
+                                  lambda df: df.eval("m = n.abs()\nm = (m + m) / 2").m])
+def test_expressions_that_pandas_computes(tmp_path, call):
+    rows = rows_of(5, None)
+    assert call(from_arrow(rows, None)).compute().dropna().tolist() == call(rows.astype("float64")).dropna().tolist()
+    with pytest.raises(OverflowError, match=ADVICE):
+        call(from_arrow(rows_of(LARGE, None), None)).compute()
+    with pytest.warns(UserWarning, match="wrapped around"):
+        call(from_csv(rows_of(LARGE, None), tmp_path).fillna(1)).compute()
+    with pytest.raises(NotImplementedError, match="needs all rows"):
+        from_arrow(rows, None).eval("n - n.mean()")
+
+
+@pytest.mark.parametrize("scheduler", ["threads", "processes"])
+def test_a_failed_aggregate_names_its_column(scheduler):
+    df = from_arrow(rows_of(LARGE, None), None)
+    for total in df.sum(), df.groupby("k").n.agg(["size", "sum"]):
+        with pytest.raises(OverflowError, match="column 'n'"):
+            total.compute(scheduler=scheduler)
+
+
 def test_narrow_quotients():
     df = dd.from_pandas(pd.DataFrame({"a": [50_000, 1], "b": [1, 0]}, dtype="int32"), npartitions=1)
     assert ((df.a // 0).fillna(50_000) ** 2).compute().tolist() == [25 * 10**8] * 2

@@ -124,16 +124,6 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
     return totals._like(called("checked_total" if has_gaps(terms) else "widened.with_estimate", totals, estimates))
 
 
-def unwrapped_differences(made: Any, rows: Any, periods: int) -> Any:
-    """`made` is rows.diff(periods). Where int64 with gaps may have wrapped around, it gets the difference of floats."""
-    names = [name for i, (name, kind) in enumerate(zip(rows._names(), rows._kinds(), strict=True))
-             if kind == _abi.DK_INT64 and has_gaps(rows, i)]
-    if not names or rows.ndim == 2:
-        return made._assigned({name: unwrapped_differences(made[name], rows[name], periods) for name in names}) if names else made
-    estimates = rows.astype("float64").diff(periods)
-    return made.mask(estimates.abs() > 2.0**62, estimates)
-
-
 def places_with_gaps(thing: Any) -> dict[int, bool]:
     """The positions of an operand's integer columns that may have gaps, each with whether that is known."""
     kinds = thing._kinds() if isinstance(thing, (FrameBase, SeriesBase)) else []

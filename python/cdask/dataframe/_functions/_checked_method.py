@@ -1,6 +1,9 @@
 """pandas' arithmetic on integers with nulls. A partition without a null has integers, which pandas would wrap around."""
 from __future__ import annotations
 
+import ast
+import contextlib
+import re
 from typing import Any
 
 import pandas as pd
@@ -34,3 +37,32 @@ class CheckedMethod(Method):
                 from ...distributed.said import warn
                 warn(message)
         return made
+
+
+def terms_of(line: str) -> list[str]:
+    """The sums, differences, products and powers in a line of eval()."""
+    source = line.strip().encode()
+    try:
+        tree = ast.parse(re.sub(rb"`[^`]*`|@", lambda found: b"_" * len(found[0]), source))
+    except SyntaxError:  # which pandas reports
+        return []
+    return [source[node.col_offset:node.end_col_offset].decode() for node in ast.walk(tree)
+            if isinstance(node, ast.BinOp) and isinstance(node.op, (ast.Add, ast.Sub, ast.Mult, ast.Pow))]
+
+
+class CheckedExpression(Method):
+    """eval() or query(), which checks each arithmetic term as CheckedMethod does. A comparison would hide that one wrapped."""
+
+    def __init__(self, name: str, places: dict[int, bool]) -> None:
+        super().__init__(None, name)
+        self.check = CheckedMethod("eval", [places, {}])
+
+    def __call__(self, thing: Any, expr: str, **kwargs: Any) -> Any:
+        lines = expr.strip().splitlines()
+        for i, line in enumerate(lines):
+            for term in terms_of(line):
+                program = "\n".join([*lines[:i], f"_term = {term}"])
+                if not re.search(r"@[\w.]+\s*\(", program):  # a user's function runs only once
+                    with contextlib.suppress(TypeError):  # floats have no bit operations
+                        self.check(thing, program, **kwargs)
+        return super().__call__(thing, expr, **kwargs)

@@ -10,10 +10,12 @@ import pandas as pd
 
 from ... import _abi
 from .._calls._arguments import operand
-from .._calls._gaps import may_be_widened, with_new_gaps
+from .._calls._gaps import may_be_widened, places_with_gaps, with_new_gaps
 from .._calls._members import as_series
 from .._calls._native import MOST
 from .._expression._kinds import new_series
+from .._functions._checked_method import CheckedExpression
+from .._functions._rowwise import rowwise
 
 SCALARS = (bool, int, float, str, datetime.date, datetime.timedelta, np.bool_, np.number, np.datetime64, np.timedelta64)
 NAME = r"`[^`]*`|\w+"
@@ -30,7 +32,8 @@ def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any
     used = {one.strip("`") for one in re.findall(NAME, expr)}
     narrow = [key for key in rows._names() if key in used and may_be_widened(rows[key])]
     if not narrow:
-        return None
+        places = {i: is_known for i, is_known in places_with_gaps(rows).items() if rows._names()[i] in used}
+        return rowwise(CheckedExpression(name, places), rows, *args, **kwargs) if places else None
     made = getattr(rows._assigned({key: rows[key].astype("int64") for key in narrow}), name)(*args, **kwargs)
     if made.ndim == 1:
         return made

@@ -13,7 +13,7 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._conversion import _carried, _logical
 from .._calls._arguments import refuse
-from .._calls._gaps import checked_totals, unwrapped_differences
+from .._calls._gaps import checked_totals
 from .._calls._same_rows import beside
 from .._expression._collections import Collection
 from .._expression._index_levels import level_called, with_labels
@@ -295,7 +295,7 @@ class TimeSeries(Collection):
         def native(rows: Any) -> Any:
             if any(lacks_kernels(of) or of == "uint64" and rows.ndim == 2 for of in rows._types()):
                 return None
-            made = unwrapped_differences(rows._like(_abi.dk_diff(rows._frame, periods)), rows, periods)
+            made = rows._like(_abi.dk_diff(rows._frame, periods))
             return unsigned_diff(rows, periods).where(made.notna()) if rows._types() == ["uint64"] else made
         return by_column(self, native, lambda column: differences(column, periods))
 

@@ -237,6 +237,49 @@ static dk_status type_to_subtract(int32_t how, dk_type in, dk_type *out, dk_erro
     return DK_OK;
 }
 
+/* `difference` is x - before of two int64 series, as floats. Where it may have wrapped around, the
+ * result has the difference of floats. */
+static dk_frame unwrap_difference(dk_frame difference, dk_frame x, dk_frame before)
+{
+    dk_frame floats[] = {as_type(x, DK_FLOAT64), as_type(before, DK_FLOAT64)};
+    dk_frame estimate = call_function("sub", floats, 2);
+    dk_frame sides[] = {call_function("abs", &estimate, 1), float_literal(x.dk, 0x1p62)};
+    dk_frame choice[] = {difference, call_function("le", sides, 2), estimate};
+    return call_function("where", choice, 3);
+}
+
+static dk_frame column_at(dk_frame x, int32_t i)
+{
+    return frame_series(x.dk, x.expression->rows, NULL, x.expression->columns[i]);
+}
+
+/* pandas subtracts floats within groups, and where integers have nulls. */
+static dk_frame unwrap_differences(dk_frame made, dk_frame x, dk_frame before, bool is_grouped)
+{
+    const struct dk_expression *all = made.expression;
+    dk_error err = {0};
+    struct columns out;
+    if (all->error)
+        return made;
+    dk_status status = columns_init(&out, x.dk->memory, all->ncolumns);
+    if (status != DK_OK)
+        error_nomem(&err);
+    for (int32_t i = 0; status == DK_OK && i < all->ncolumns; i++) {
+        const struct col *input = x.expression->columns[i];
+        dk_frame column = column_at(made, i);
+        if (input->type == DK_INT64 && (is_grouped || input->nulls >= NULLS_UNSEEN))
+            column = unwrap_difference(column, column_at(x, i), column_at(before, i));
+        status = frame_check(column, &err);
+        if (status == DK_OK)
+            out.columns[out.count++] = column.expression->columns[0];
+    }
+    made = status == DK_OK
+               ? frame_new(x.dk, all->shape, all->rows, out.count, all->names, out.columns)
+               : frame_error(x.dk, &err);
+    columns_deinit(&out);
+    return made;
+}
+
 dk_frame dk_diff(dk_frame x, int64_t periods)
 {
     NEED_FRAMES(x);
@@ -246,8 +289,9 @@ dk_frame dk_diff(dk_frame x, int64_t periods)
     x = take_key(x, &key);
     x = cast_columns(x, "diff", type_to_subtract, 0);
     dk_frame before = shift_by(x, key, periods, "diff");
-    x = call_function("sub", (dk_frame[]){x, before}, 2);
-    return hand_out_from(&given, 1, cast_columns(x, "diff", type_to_shift, 0));
+    dk_frame made = call_function("sub", (dk_frame[]){x, before}, 2);
+    made = cast_columns(made, "diff", type_to_shift, 0);
+    return hand_out_from(&given, 1, unwrap_differences(made, x, before, key != NULL));
 }
 
 static dk_status type_to_divide(int32_t how, dk_type in, dk_type *out, dk_error *err)
