@@ -219,7 +219,7 @@ static const char *name_of(dk_value value)
 static bool are_columns(const struct description *description, size_t ntypes)
 {
     bool are = description->names && description->types && description->ncolumns == ntypes &&
-               ntypes && (description->is_frame || ntypes == 1);
+               (description->is_frame || ntypes == 1);
     for (size_t i = 0; are && i < ntypes; i++)
         are = type_value_is_valid(description->types[i]) && is_name(description->names[i]) &&
               (!description->is_frame || description->names[i].kind == DK_KIND_TEXT);

@@ -38,8 +38,9 @@ def is_array(thing: Any) -> bool:
     return bool(getattr(thing, "ndim", 0)) and hasattr(thing, "shape") and hasattr(thing, "dtype") and not is_of_pandas
 
 
-def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tuple[Any, str]:
-    """A graph of Dask's with what `function` makes of each partition, under the keys (name, number, *tail); and that name."""
+def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = (), bounds: Sequence[int] | None = None) -> tuple[Any, str]:
+    """A graph of Dask's with what `function` makes of each partition, under the keys (name, number, *tail); and that name.
+    With `bounds`, it gets the partitions from each bound to the next as one."""
     from dask.base import tokenize
     from dask.highlevelgraph import HighLevelGraph
 
@@ -49,8 +50,10 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     keys, count = rows.__dask_keys__(), rows.npartitions
     # A large partition has a key for each piece.
     firsts = rows._dask_graph().first_pieces or ([0, len(keys)] if count == 1 else range(len(keys) + 1))
+    if bounds is not None:
+        firsts, count = [firsts[bound] for bound in bounds], len(bounds) - 1
     schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
-    name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail)}"
+    name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail, bounds)}"
     tasks = [entered((name, i, *tail), "convert", schema, convert, *map(TaskRef, keys[first:end]))
              for i, first, end in zip(range(count), firsts[:-1], firsts[1:], strict=True)]
     mark_versions(tasks, rows._frame)

@@ -89,7 +89,8 @@ class Properties(Collection):
             return made
         levels = levels_of(made)
         if len(levels) == 1:
-            return made.set_index(made.index.to_series().rename(index), sort=False)
+            [name] = index if isinstance(index, list) else [index]
+            return made.set_index(made.index.to_series().rename(name), sort=False)
         if not isinstance(index, (list, tuple)) or len(index) != len(levels):
             raise ValueError(f"Length of new names must be {len(levels)}, as many as the index has levels")
         return with_levels_like(made, [level.rename(name) for level, name in zip(levels, index)])
