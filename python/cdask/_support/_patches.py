@@ -66,6 +66,16 @@ RUN_ON_SCHEDULER = Internal(
     "distributed.client", "Client._run_on_scheduler", "self, function, ...",
     "client.to_dask().run_on_scheduler() works on cdask's LocalCluster")
 
+# cdask.accelerate.install() wraps these, and PERSIST.
+COMPUTE = Internal("dask.base", "compute", "args, traverse, optimize_graph, scheduler", "compute() is accelerated")
+PERSIST_FRAME = Internal("dask.dataframe.dask_expr._collection", "FrameBase.persist", "self", "persist() is accelerated")
+CLIENT_COMPUTE = Internal("distributed.client", "Client.compute", "self, collections", "client.compute() is accelerated")
+CLIENT_PERSIST = Internal("distributed.client", "Client.persist", "self, collections", "client.persist() is accelerated")
+TO_CSV = Internal("dask.dataframe.io.csv", "to_csv", "df, filename", "to_csv() is accelerated")
+TO_JSON = Internal("dask.dataframe.io.json", "to_json", "df, url_path", "to_json() is accelerated")
+TO_HDF = Internal("dask.dataframe.io.hdf", "to_hdf", "df, path, key", "to_hdf() is accelerated")
+TO_ORC = Internal("dask.dataframe.io.orc.core", "to_orc", "df, path", "to_orc() is accelerated")
+
 GATHER = Internal(
     "Scheduler", "handlers.gather", "keys, ...",
     "the results of one computation all come from the same run of a function, also after a worker is lost")

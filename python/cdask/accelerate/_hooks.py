@@ -1,0 +1,188 @@
+"""Wraps the functions by which Dask computes. Dask's dataframes and cdask's are imported only once a program uses them."""
+from __future__ import annotations
+
+import contextlib
+import contextvars
+import functools
+import inspect
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+from .._support import _forked, _patches
+from .._support._after_import import after_import, if_dask_is_supported
+from ._declined import need, reason_of
+from ._report import Entry, Report
+
+_report: Report | None = None  # None: it is not installed
+_wrapped: dict[_patches.Internal, Any] = {}
+_is_paused = contextvars.ContextVar("is_paused", default=False)
+
+
+@contextlib.contextmanager
+def paused() -> Iterator[None]:
+    """Dask's functions call each other, and only the outermost is accelerated."""
+    token = _is_paused.set(True)
+    try:
+        yield
+    finally:
+        _is_paused.reset(token)
+
+
+@contextlib.contextmanager
+def attempt(entry: Entry, subject: str = "") -> Iterator[None]:
+    try:
+        yield
+    except Exception as problem:
+        entry.reasons.append(subject + reason_of(problem))
+
+
+def is_frame(thing: Any) -> bool:
+    return isinstance(thing, getattr(sys.modules.get("dask.dataframe.dask_expr._collection"), "FrameBase", ()))
+
+
+def plan_of(entry: Entry, collections: Sequence[Any], options: dict[str, Any]) -> Any:
+    """None: all is left to Dask."""
+    with attempt(entry):
+        need(all(map(is_frame, collections)), "not all of the collections are dataframes")
+        from ._plan import Plan
+        from ._schedulers import place_of
+        return Plan(collections, place_of(collections, options), entry)
+    return None
+
+
+def run_others(entry: Entry, original: Any, collections: Sequence[Any], options: dict[str, Any]) -> Any:
+    """Computes or persists arrays, bags and delayed calls. Their functions may compute dataframes."""
+    with attempt(entry):
+        from ._schedulers import own_scheduler
+        options = {**options, "scheduler": own_scheduler(collections, options)}
+        entry.uses_own_scheduler = True
+    with contextlib.nullcontext() if entry.verb == "compute" else paused():
+        return original(*collections, **{**options, "traverse": False})
+
+
+def compare(report: Report, results: Sequence[Any], by_dask: Callable[[], Any]) -> None:
+    from ._compare import verdict
+    start = time.perf_counter()
+    try:
+        with paused():
+            expected = by_dask()
+    except Exception as problem:
+        report.say(f"  compared: A DIFFERENT RESULT: Dask raises {problem!r}")
+        return
+    seconds = time.perf_counter() - start
+    report.say(f"  compared: Dask takes {seconds:.3f} s, and gives {'; '.join(dict.fromkeys(map(verdict, results, expected)))}")
+
+
+def compute(report: Report, original: Any, *args: Any, **options: Any) -> Any:
+    collections, repack = sys.modules["dask.base"].unpack_collections(*args, traverse=options.get("traverse", True))
+    if not collections:
+        return args
+    with report.entry("compute") as entry:
+        if not any(map(is_frame, collections)):
+            return repack(run_others(entry, original, collections, options))
+        plan = plan_of(entry, collections, options)
+        results = original(*(plan.results() if plan else collections), **{**options, "traverse": False})
+    if report.compares and entry.native and not plan.writes:
+        compare(report, results, lambda: original(*collections, **options))
+    return repack(results)
+
+
+def persisted(report: Report, collections: Sequence[Any], options: dict[str, Any], persist: Callable[..., Any]) -> Any:
+    with report.entry("persist") as entry:
+        plan = plan_of(entry, collections, options)
+        prepared = plan.partitions() if plan else collections
+        with paused():
+            made = persist(*prepared)
+        if plan:
+            plan.note_persisted(made)
+        return made
+
+
+def persist(report: Report, original: Any, *args: Any, **options: Any) -> Any:
+    collections, repack = sys.modules["dask.base"].unpack_collections(*args, traverse=options.get("traverse", True))
+    if not collections:
+        return args
+    if any(map(is_frame, collections)):
+        return repack(persisted(report, collections, options, functools.partial(original, **options)))
+    with report.entry("persist") as entry:
+        return repack(run_others(entry, original, collections, options))
+
+
+def persist_frame(report: Report, original: Any, frame: Any, *args: Any, **options: Any) -> Any:
+    """It would fuse the steps before it calls dask.persist()."""
+    return persisted(report, [frame], options, lambda one: [original(one, *args, **options)])[0]
+
+
+def on_client(report: Report, original: Any, client: Any, collections: Any, *args: Any, **options: Any) -> Any:
+    """Client.compute() and Client.persist()."""
+    is_list = isinstance(collections, (list, tuple))
+    frames = list(collections) if is_list else [collections]
+    if not any(map(is_frame, frames)):
+        return original(client, collections, *args, **options)
+    if original.__name__ == "persist":
+        made = persisted(report, frames, {"scheduler": client}, lambda *some: original(client, list(some), *args, **options))
+    else:
+        with report.entry("client.compute") as entry:
+            plan = plan_of(entry, frames, {"scheduler": client, "sync": False})
+            made = original(client, plan.results() if plan else frames, *args, **options)
+    return made if is_list else made[0]
+
+
+def write(report: Report, original: Any, df: Any, *args: Any, **kwargs: Any) -> Any:
+    """A writer that makes delayed calls of the partitions."""
+    given = inspect.signature(original).bind(df, *args, **kwargs).arguments
+    options = {"scheduler": given.get("scheduler"), **(given.get("compute_kwargs") or given.get("dask_kwargs") or {})}
+    with report.entry(original.__name__) as entry:
+        if not given.get("compute", True):
+            entry.reasons.append("with compute=False, the scheduler is not known yet")
+        elif plan := plan_of(entry, [df], options):
+            from ._writing import written_natively
+            [df] = plan.partitions()
+            with attempt(entry, f"{entry.verb}: "):
+                need(entry.verb == "to_csv", "it has no native rule")
+                return written_natively(plan, given)
+            entry.is_whole = False
+        with paused():
+            return original(df, *args, **kwargs)
+
+
+HOOKS: dict[str, dict[_patches.Internal, Callable[..., Any]]] = {
+    "dask": {_patches.COMPUTE: compute, _patches.PERSIST: persist},
+    "dask.dataframe": {_patches.PERSIST_FRAME: persist_frame, _patches.TO_CSV: write, _patches.TO_JSON: write,
+                       _patches.TO_HDF: write, _patches.TO_ORC: write},
+    "distributed": {_patches.CLIENT_COMPUTE: on_client, _patches.CLIENT_PERSIST: on_client}}
+
+
+def call(hook: Callable[..., Any], original: Any, /, *args: Any, **kwargs: Any) -> Any:
+    if (report := _report) is None or _is_paused.get() or _forked.is_forked():
+        return original(*args, **kwargs)
+    return hook(report, original, *args, **kwargs)
+
+
+def patch(module: str) -> None:
+    for internal, hook in HOOKS[module].items():
+        if _report is not None and internal not in _wrapped and _patches.fits(internal):
+            _patches.wrap(internal, functools.partial(call, hook))
+            _wrapped[internal] = _patches.find(internal)
+
+
+PATCHERS = {module: if_dask_is_supported(functools.partial(patch, module)) for module in HOOKS}
+
+
+def install(report: Report) -> None:
+    global _report
+    _report = report
+    for module, patcher in PATCHERS.items():
+        after_import(module, patcher)
+
+
+def uninstall() -> None:
+    """A wrapper stays if another package has wrapped it in turn, and then only passes calls on."""
+    global _report
+    _report = None
+    for internal, wrapper in list(_wrapped.items()):
+        if _patches.find(internal) is wrapper:
+            _patches.replace(internal, lambda found: found.__wrapped__)
+            del _wrapped[internal]

@@ -1,0 +1,183 @@
+"""Divides a computation between the engine and Dask. README.md explains the steps."""
+from __future__ import annotations
+
+import uuid
+from collections.abc import Callable, Sequence
+from typing import Any
+
+import dask
+from dask._expr import _ExprSequence, optimize_until
+from dask.dataframe.dask_expr import new_collection
+from dask.dataframe.dask_expr._reductions import ApplyConcatApply
+from dask.utils import key_split
+
+from .._computing._collections import compute
+from .._for_dask._dask_api import Alias, DataNode, Expr, convert_legacy_graph
+from .._on_dask._dask_protocol import planned_together
+from ..dataframe._operations._dask_collections import blocks_of
+from . import _rules
+from ._declined import reason_of
+from ._dtypes import finished
+from ._nodes import Aggregated, from_tasks
+from ._report import Entry
+from ._schedulers import Place
+from ._translator import Gain, Index, Native, Translator, class_of, inputs_first, single
+
+Leaves = list[tuple[Any, Native]]  # the topmost native nodes
+
+
+def has_dasks_partitions(native: Native | None) -> bool:
+    return bool(native and native.bounds and native.index is not Index.OTHER and (native.is_single or not native.has_mixed_dtypes))
+
+
+def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> list[Any]:
+    def is_hidden(node: Any) -> bool:
+        native = translator.natives.get(node._name)
+        return bool(isinstance(node, ApplyConcatApply) and native and native.index is Index.SAME and native.gain
+                    and (native.is_single or node.npartitions == 1))
+
+    made: dict[str, Any] = {}
+    for node in inputs_first(roots, is_hidden):
+        if is_hidden(node):
+            made[node._name] = Aggregated.of(node)
+        elif any(one._name in made for one in node.dependencies()):
+            made[node._name] = type(node)(*(made.get(one._name, one) if isinstance(one, Expr) else one for one in node.operands))
+    return [made.get(root._name, root) for root in roots]
+
+
+def culled(tasks: dict[Any, Any], keys: Sequence[Any]) -> dict[Any, Any]:
+    kept, waiting = {}, list(keys)
+    while waiting:
+        if (key := waiting.pop()) not in kept and key in tasks:
+            kept[key] = tasks[key]
+            waiting += getattr(tasks[key], "dependencies", ())
+    return kept
+
+
+class Plan:
+    """Errors of Dask's own optimizer pass through, since it may have run the program's functions."""
+
+    def __init__(self, collections: Sequence[Any], place: Place, entry: Entry) -> None:
+        self.collections, self.place, self.entry = collections, place, entry
+        self.roots = [one.expr for one in collections]
+        nodes = list(inputs_first(self.roots))
+        _rules.check_sources(nodes)
+        self.may_skip_optimizer = _rules.may_skip_optimizer(nodes)
+        self.writes = any(class_of(node).startswith("io.parquet.ToParquet") for node in nodes)
+        self.answers: dict[Any, bool] = {}
+        self.values: dict[str, Any] = {}  # of the nodes that have been computed at once
+        self.native_roots: list[Native | None] = []
+        self.has_failed = False
+
+    def results(self) -> Sequence[Any]:
+        """For each collection its result, or a collection that gives it."""
+        if self.may_skip_optimizer and (made := self.whole(self.roots, is_optimized=False)):
+            return made
+        roots = self.tuned([root.finalize_compute() for root in self.roots])
+        return self.whole(roots, is_optimized=True) or self.mixed(roots, self.translator)
+
+    def partitions(self) -> Sequence[Any]:
+        """For each collection one with the same partitions."""
+        roots = self.tuned(self.roots)
+        return self.mixed(roots, Translator(roots, self.answers, True))
+
+    def note_persisted(self, collections: Sequence[Any]) -> None:
+        for collection, native in zip(collections, self.native_roots, strict=False):
+            if native and not native.is_final:
+                _rules.note_persisted(collection.expr, native.meta)
+
+    @staticmethod
+    def tuned(roots: Sequence[Any]) -> list[Any]:
+        return list(optimize_until(_ExprSequence(*roots), "tuned-logical").operands)
+
+    def whole(self, roots: Sequence[Any], is_optimized: bool) -> Sequence[Any] | None:
+        """None: Dask has to compute a part."""
+        def choose(translator: Translator) -> Leaves:
+            leaves = [(root, native) for root in roots if (native := translator.natives.get(root._name))
+                      and native.gain and native.index is Index.SAME and not native.is_final]
+            return leaves if len(leaves) == len(roots) else []
+
+        leaves = self.settle(roots, is_optimized, choose, lambda node: not self.place.needs_graph)
+        if not leaves:
+            return None
+        self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
+        if not self.place.needs_graph:
+            return [self.values[root._name] for root in roots]
+        tasks, names = self.native_tasks([one.with_columns(one.lazy, bounds=single(one.lazy), meta=one.meta) for _, one in leaves])
+        return [self.collection(tasks, root, (None, None), [(name, 0)]) for root, name in zip(roots, names, strict=True)]
+
+    def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
+        """Dask's own tasks, of which the first steps are replaced by native ones."""
+        hidden = roots if self.has_failed else with_hidden_aggregations(roots, logical)
+        roots = _ExprSequence(*hidden).lower_completely().simplify().operands
+
+        def choose(translator: Translator) -> Leaves:
+            def is_leaf(node: Any) -> bool:
+                native = translator.natives.get(node._name)
+                return bool(native and has_dasks_partitions(native) and (native.gain is Gain.MUCH or type(node) is Aggregated)
+                            and len(native.bounds or ()) == node.npartitions + 1)
+            return [(node, translator.natives[node._name]) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
+
+        is_local = self.place.client is None and not self.place.needs_graph
+        leaves = self.settle(roots, True, choose, lambda node: is_local and type(node) is Aggregated)
+        natives = {node._name: native for node, native in leaves}
+        self.native_roots = [natives.get(root._name) for root in roots]
+        self.entry.is_whole, self.entry.native = all(self.native_roots), _rules.steps_of([node for node, _ in leaves])
+        if not self.entry.is_whole and not self.has_failed:
+            self.entry.reasons += _rules.reasons_of(logical) or [
+                "only Dask's tasks give its partitions, index or categories" if leaves else "native steps would not be faster"]
+        if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
+            return list(map(new_collection, roots))
+        tasks = self.leaf_tasks(leaves)
+        for node in inputs_first(roots, lambda node: node._name in natives):
+            if node._name not in natives:
+                tasks.update(node._layer())
+        tasks |= convert_legacy_graph(tasks)  # which drops futures
+        return [self.collection(tasks, root, root.divisions, root.__dask_keys__()) for root in roots]
+
+    def settle(self, roots: Sequence[Any], is_optimized: bool, choose: Callable[[Translator], Leaves],
+               is_wanted_now: Callable[[Any], bool]) -> Leaves:
+        """Translates until the chosen nodes have no doubts left. Those that are wanted now are computed in the same pass as the
+        doubts. This runs no function of the program's and writes nothing, so Dask can take over if it fails."""
+        while not self.has_failed:
+            self.translator = Translator(roots, self.answers, is_optimized)
+            leaves = choose(self.translator)
+            doubts = {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.answers}
+            wanted = {node._name: native for node, native in leaves if is_wanted_now(node)}
+            try:
+                found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
+                                **self.place.options) if doubts or wanted else ()
+                if not any(found[:len(doubts)]):
+                    self.values = {name: finished(value, native.meta, False)
+                                   for (name, native), value in zip(wanted.items(), found[len(doubts):], strict=True)}
+                    return leaves
+            except Exception as problem:
+                self.entry.reasons.append(reason_of(problem))
+                self.has_failed = True
+            else:  # the others may change with these
+                self.answers.update((key, True) for key, answer in zip(doubts, found, strict=False) if answer)
+        return []
+
+    @staticmethod
+    def native_tasks(natives: Sequence[Native]) -> tuple[dict[Any, Any], list[str]]:
+        """Also the name in the keys of each one's partitions."""
+        tasks: dict[Any, Any] = {}
+        names = []
+        with planned_together([native.lazy for native in natives]):
+            for native in natives:
+                graph, name = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED, bounds=native.bounds)
+                tasks.update(dask.utils.ensure_dict(graph))
+                names.append(name)
+        return tasks, names
+
+    def leaf_tasks(self, leaves: Leaves) -> dict[Any, Any]:
+        lazy = [(node, native) for node, native in leaves if node._name not in self.values]
+        tasks, names = self.native_tasks([native for _, native in lazy])
+        for (node, _), name in zip(lazy, names, strict=True):
+            tasks.update((key, Alias(key, (name, key[1]))) for key in node.__dask_keys__())
+        return tasks | {(name, 0): DataNode((name, 0), value) for name, value in self.values.items()}
+
+    @staticmethod
+    def collection(tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:
+        name = f"{key_split(root._name)}-{uuid.uuid4().hex}"
+        return new_collection(from_tasks(culled(tasks, keys), root._meta, divisions, keys, name))

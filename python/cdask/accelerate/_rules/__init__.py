@@ -1,0 +1,52 @@
+"""A rule for each class of Dask's nodes that the engine computes as Dask does."""
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from .._declined import need
+from .._nodes import Aggregated
+from .._translator import RULES, Translator, class_of, inputs_first, name_of
+from . import _accessors, _aggregates, _casts, _columns, _functions, _joins, _operators, _parquet, _rows, _windows  # noqa: F401
+from ._in_memory import note_persisted
+from ._text_files import is_opaque
+
+__all__ = ["check_sources", "may_skip_optimizer", "note_persisted", "reasons_of", "steps_of"]
+
+ARGUMENTS = ("_expr._DelayedExpr", "_expr.DelayedsExpr")  # which the rules of their consumers look into
+UNLISTED = (*ARGUMENTS, "_expr.Projection", "_expr.ArrowStringConversion", "_repartition.Repartition", "_expr.Index")
+
+
+def sources_among(nodes: Sequence[Any]) -> list[Any]:
+    return [node for node in nodes if class_of(node) not in ARGUMENTS and all(class_of(one) in ARGUMENTS for one in node.dependencies())]
+
+
+def check_sources(nodes: Sequence[Any]) -> None:
+    """Native steps begin at a source, so a program without a known one costs nothing further.   Errors: Declined."""
+    sources = sources_among(nodes)
+    need(any(class_of(node) in RULES and not is_opaque(node) for node in sources),
+         f"{', '.join(dict.fromkeys(map(name_of, sources)))}: only running it shows its dtypes")
+
+
+def may_skip_optimizer(nodes: Sequence[Any]) -> bool:
+    """Dask's optimizer often takes longer than a native query. Other sources than Parquet need it to prune their columns, and
+    it changes what filters do with their missing strings."""
+    return (all(class_of(node) in RULES or class_of(node) in ARGUMENTS for node in nodes)
+            and all(class_of(node).startswith("io.parquet.") for node in sources_among(nodes)))
+
+
+def steps_of(roots: Sequence[Any]) -> list[str]:
+    names = []
+    for node in inputs_first(roots):
+        if type(node) is Aggregated or class_of(node) == "io.io.FusedIO":
+            names += steps_of([node.node if type(node) is Aggregated else node.operands[0]])
+        elif class_of(node) not in UNLISTED:
+            names.append(name_of(node))
+    return names
+
+
+def reasons_of(translator: Translator) -> list[str]:
+    """Of the first steps that are not native. All after them are Dask's anyway."""
+    failed = {node._name: node for node in translator.nodes if node._name in translator.reasons and class_of(node) not in ARGUMENTS}
+    return [f"{name_of(node)}: {translator.reasons[name] or 'it has a delayed argument'}" for name, node in failed.items()
+            if not any(one._name in failed for one in node.dependencies())]

@@ -1,0 +1,184 @@
+"""Reductions, distinct values and aggregations of groups."""
+from __future__ import annotations
+
+import dataclasses
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..._for_dask._dask_api import Expr
+from ...dataframe._groups._group_translation import reduced_natively
+from .._declined import Declined, need
+from .._dtypes import dtypes_of, kind_of
+from .._nodes import Aggregated
+from .._translator import Gain, Index, Native, Translator, class_of, rule, single
+from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
+from ._columns import OTHER_INDEX, numbering
+from ._rows import check_keys
+
+ANY = "biufsMmcd"
+KINDS = {"sum": "biuf", "mean": "biuf", "var": "if", "std": "if", "median": "if", "min": "biufsMm", "max": "biufsMm", "any": "b",
+         "all": "b", "count": ANY, "size": ANY, "nunique": "biufsMm", "first": "biufsMm", "last": "biufsMm"}
+
+
+@rule(Aggregated.__module__, "Aggregated", Gain.NONE)
+def hidden(translator: Translator, node: Any) -> Native:
+    """The steps that follow have few rows, and gain nothing."""
+    made = Translator([node.node], translator.answers, True).natives.get(node.node._name)
+    if made is None:
+        raise Declined
+    return dataclasses.replace(made, bounds=single(made.lazy), gain=Gain.NONE)
+
+
+@rule("_reductions", "Sum Mean Var Min Max Any All Count", Gain.MUCH)
+def reduce(translator: Translator, node: Any) -> Native:
+    name, rows = type(node).__name__.lower(), translator.rows(node.frame)
+    need_defaults(options_of(node, "skipna"), skipna=True)
+    lazy, meta = rows.lazy, translator.meta()
+    if lazy.ndim == 2:
+        need(isinstance(meta, pd.Series) and isinstance(meta.dtype, np.dtype) and meta.dtype.kind in "bif", OTHER_DTYPES)
+        lazy = lazy.select_dtypes(["number", "bool"]) if options_of(node, "numeric_only").get("numeric_only") else lazy
+        need(lazy._names() and rows.meta.columns.nlevels == 1, "it has no columns, or several levels of them")
+    need(set(map(kind_of, lazy._types())) <= set(KINDS[name]), OTHER_DTYPES)
+    return Native(getattr(lazy, name)(**options_of(node, "ddof")), (0, 1), meta=meta)
+
+
+@rule("_reductions", "Len", Gain.NONE)
+def length(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame.frame if class_of(node.frame) == "_expr.Index" else node.frame)
+    return Native(rows.lazy.shape[0], (0, 1), meta=0)
+
+
+def has_one_partition(node: Any, rows: Native) -> bool:
+    """Whether Dask certainly gives the result one. Asking Dask could make it compute the divisions of a sort."""
+    count = options_of(node, "split_out").get("split_out")
+    if callable(count) and rows.bounds:
+        count = count(len(rows.bounds) - 1)
+    return bool(options_of(node, "sort").get("sort")) or (rows.is_single if count is True or count is None else count == 1)
+
+
+def check_name(node: Any, rows: Native) -> None:
+    need(rows.meta.ndim == 2 or rows.meta.name == node._meta.name, "the meta of its input has another name than the partitions")
+
+
+@rule("_reductions", "ValueCounts", Gain.MUCH)
+def value_counts(translator: Translator, node: Any) -> Native:
+    """Dask sorts each partition of the counts by value."""
+    rows = translator.rows(node.frame, "biufsMm")
+    check_name(node.frame, rows)
+    lazy = rows.lazy.groupby(rows.lazy, dropna=node.dropna).size()
+    if node.normalize:
+        lazy = lazy / lazy.sum()
+    if node.sort:
+        lazy = lazy.sort_values(ascending=node.ascending)
+    is_single = has_one_partition(node, rows)
+    return Native(lazy, single(lazy, is_single), is_order_open=not is_single)
+
+
+@rule("_reductions", "Unique DropDuplicates", Gain.MUCH)
+def distinct(translator: Translator, node: Any) -> Native:
+    rows, options = translator.rows(node.frame), options_of(node, "subset", "keep")
+    check_name(node.frame, rows)
+    check_keys(rows, listed(options["subset"]) if "subset" in options else rows.lazy._names())
+    lazy, is_single = rows.lazy.drop_duplicates(**options), has_one_partition(node, rows)
+    made = rows.with_rows(lazy, bounds=single(lazy, is_single), is_order_open=rows.is_order_open or not is_single)
+    if options_of(node, "ignore_index").get("ignore_index", True):
+        return made.with_columns(lazy.reset_index(drop=True), index=numbering(translator, made))
+    return made
+
+
+def key_of(translator: Translator, rows: Native, given: Any, observed: Any) -> Any:
+    if isinstance(given, Expr) and class_of(given) != "_expr.Index":
+        check_name(given, translator.rows(given))
+        key = column = translator.beside(rows, given)
+    elif not isinstance(given, Expr) and rows.ndim == 2 and given in rows.lazy._names():
+        key, column = given, rows.lazy[given]
+    else:
+        is_index = isinstance(given, str) and given == rows.meta.index.name
+        need(is_index and rows.index is Index.SAME, OTHER_INDEX if is_index else "a key is no column")
+        key = column = rows.lazy.index.to_series()
+    need(column.ndim == 1 and kind_of(column._types()[0]) in (ANY if observed else "biufsMmd"), "it keeps unused categories")
+    return key
+
+
+def groups_of(translator: Translator, node: Any, rows: Native) -> tuple[Any, dict[Any, str]]:
+    """Also the kind of each column that is aggregated."""
+    check_name(node.frame, rows)
+    keys = [key_of(translator, rows, one, node.observed) for one in node.by]
+    # Dask's mean and variance pass the default None to pandas, which then keeps the group of missing keys.
+    dropna = bool(getattr(node, "chunk_kwargs", {}).get("dropna", node.dropna is not False))
+    groups = rows.lazy.groupby(keys if len(keys) > 1 else keys[0], dropna=dropna, observed=True)
+    kinds = dict(zip(rows.lazy._names(), map(kind_of, rows.lazy._types()), strict=True))
+    chosen = options_of(node, "_slice").get("_slice")
+    if rows.ndim == 1:
+        return groups, kinds
+    if chosen is None:
+        return groups, {label: kind for label, kind in kinds.items() if label not in node._by_columns}
+    return groups[chosen], {label: kinds[label] for label in listed(chosen)}
+
+
+def aggregated(translator: Translator, node: Any, rows: Native, lazy: Any) -> Native:
+    """Dask's groups are sorted only if the first partition has them all."""
+    meta, casts = translator.meta(), {}
+    for label, own, dasks in zip(lazy._names(), lazy._types(), dtypes_of(meta), strict=True):
+        if own == "Int64" and dasks == np.int64:  # a count of strings
+            casts[label] = dasks
+        elif own == np.int64 and dasks in (np.int8, np.int16, np.int32):  # pandas keeps the dtype of sums that fit it
+            sums, limits = lazy[label] if lazy.ndim == 2 else lazy, np.iinfo(dasks)
+            if translator.occurs(~sums.between(limits.min, limits.max)):
+                meta = meta.astype({label: own} if meta.ndim == 2 else own)
+            else:  # the cast must not fail before the doubt is answered
+                casts[label], sums = dasks, sums.clip(limits.min, limits.max)
+                lazy = lazy._assigned({label: sums}) if lazy.ndim == 2 else sums
+    if casts:
+        lazy = lazy.astype(casts if lazy.ndim == 2 else casts[lazy._names()[0]])
+    return Native(lazy, single(lazy, has_one_partition(node, rows)), is_order_open=not node.sort, meta=meta)
+
+
+@rule("_groupby", "Sum Min Max First Last Count Size Mean Var Std NUnique", Gain.MUCH)
+def aggregate_groups(translator: Translator, node: Any) -> Native:
+    name, rows = type(node).__name__.lower(), translator.rows(node.frame)
+    groups, kinds = groups_of(translator, node, rows)
+    options = dict(options_of(node, "chunk_kwargs").get("chunk_kwargs", {}))
+    options.pop("numeric_only", None)
+    need_defaults(options)
+    if node._meta.ndim == 2 and rows.ndim == 2:  # Dask's `_meta` says which columns are numeric
+        labels = translator.meta().columns.tolist()
+        groups, kinds = groups if labels == list(kinds) else groups[labels], {label: kinds[label] for label in labels}
+    need(set(kinds.values()) <= set(KINDS[name]), OTHER_DTYPES)
+    lazy = getattr(groups, name)(**options_of(node, "ddof"))
+    return aggregated(translator, node, rows, lazy.to_frame(node.columns[0]) if lazy.ndim < node._meta.ndim else lazy)
+
+
+@rule("_groupby", "GroupbyAggregation", Gain.MUCH)
+def aggregate_by_names(translator: Translator, node: Any) -> Native:
+    rows, asked = translator.rows(node.frame), node.arg
+    groups, kinds = groups_of(translator, node, rows)
+    for label, names in asked.items() if isinstance(asked, dict) else dict.fromkeys(kinds, asked).items():
+        for name in listed(names):
+            need(isinstance(name, str) and name in KINDS, f"the aggregation {getattr(name, '__name__', name)}")
+            need((kinds.get(label) or kind_of(rows.lazy[label]._types()[0])) in KINDS[name], OTHER_DTYPES)
+    return aggregated(translator, node, rows, groups.agg(dict(asked) if isinstance(asked, dict) else asked))
+
+
+@rule("_groupby", "Median", Gain.MUCH)
+def median_of_groups(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    groups, kinds = groups_of(translator, node, rows)
+    need(set(kinds.values()) <= set(KINDS["median"]), OTHER_DTYPES)
+    return Native(groups.median(), None, is_order_open=True)
+
+
+@rule("_groupby", "GroupByApply", Gain.MUCH)
+def apply_to_groups(translator: Translator, node: Any) -> Native:
+    """A function that aggregates each group to a number."""
+    rows, kwargs = translator.rows(node.frame), dict(node.operand("kwargs"))
+    kwargs.pop("include_groups", None)
+    groups, _ = groups_of(translator, node, rows)
+    need(not rows.has_mixed_dtypes and node._meta.ndim == 1, "it calls a function with each group")
+    lazy = reduced_natively(groups, "apply", node.func, node.operand("args"), kwargs, None)
+    need(lazy is not None and lazy.ndim == 1 and lazy.dtype == node._meta.dtype, "it calls a function with each group")
+    keys = [translator.of(one).meta if isinstance(one, Expr) else one for one in node.by]
+    meta = rows.meta.groupby(keys, observed=True).size().astype(lazy.dtype).rename(node._meta.name)
+    return Native(lazy, None, is_order_open=True, meta=meta)

@@ -1,0 +1,93 @@
+"""Steps that select, name and add columns, or change the index."""
+from __future__ import annotations
+
+from typing import Any
+
+from .._declined import need
+from .._dtypes import kind_of
+from .._translator import Gain, Index, Native, Translator, rule
+from ._arguments import operand
+from ._files import selected
+
+OTHER_INDEX = "only Dask's tasks give the index of its input"
+
+
+@rule("_expr", "Projection Drop", Gain.NONE)
+def select(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    need(rows.ndim == 2, "it selects rows of a series")
+    return rows.with_columns(selected(rows.lazy, node._meta))
+
+
+@rule("_expr", "RenameFrame ColumnsSetter AddPrefix AddSuffix", Gain.NONE)
+def rename(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    lazy = rows.lazy.copy()
+    lazy.columns = translator.meta().columns
+    return rows.with_columns(lazy)
+
+
+@rule("_expr", "RenameSeries ClearDivisions _DeepCopy", Gain.NONE)
+def same_values(translator: Translator, node: Any) -> Native:
+    """The translator gives a series the name of `meta`."""
+    need(all(isinstance(one, (str, int, type(None))) for one in node.operands[1:]), "it changes the index")
+    rows = translator.rows(node.frame)
+    return rows.with_columns(rows.lazy)
+
+
+@rule("_expr", "RenameAxis", Gain.NONE)
+def rename_axis(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    return rows.with_columns(rows.lazy.rename_axis(list(translator.meta().index.names)))
+
+
+@rule("_expr", "ToFrame", Gain.NONE)
+def to_frame(translator: Translator, node: Any) -> Native:
+    rows = translator.of(node.frame)
+    return rows.with_columns(rows.lazy.to_frame(translator.meta().columns[0]))
+
+
+@rule("_expr", "Assign", Gain.NONE)
+def assign(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    lazy = rows.lazy.copy()
+    for label, value in zip(node.keys, node.vals, strict=True):
+        need(not getattr(value, "ndim", 0) or translator.rows(value).ndim == 1, "it assigns a dataframe")
+        lazy[label] = operand(translator, rows, value)[0]
+    return rows.with_columns(lazy)
+
+
+def numbering(translator: Translator, rows: Native) -> Index:
+    """The index of rows that Dask numbers in each partition, and cdask across all. Dask's optimizer may filter them first."""
+    if rows.is_order_open and (rows.bounds is None or rows.is_single):
+        return Index.SAME
+    return Index.OTHER if not translator.is_optimized else Index.SAME if rows.is_single else Index.RENUMBERED
+
+
+@rule("_expr", "ResetIndex", Gain.NONE)
+def reset_index(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    need(node.drop or rows.index is Index.SAME, OTHER_INDEX)
+    index = numbering(translator, rows)
+    if index is Index.SAME or not node.drop and rows.meta.index.nlevels > 1:
+        return rows.with_columns(rows.lazy.reset_index(**node._kwargs), index=index)
+    # Nobody reads the native index, and numbering across partitions would make each wait for those before.
+    lazy, meta = rows.lazy, translator.meta()
+    if not node.drop:
+        lazy = lazy.copy() if lazy.ndim == 2 else lazy.to_frame(meta.columns[1])
+        lazy[meta.columns[0]] = lazy.index.to_series()
+        lazy = selected(lazy, meta)
+    is_named = any(name is not None for name in rows.meta.index.names)
+    return rows.with_columns(lazy.rename_axis([None] * rows.meta.index.nlevels) if is_named else lazy, index=index, meta=meta)
+
+
+def with_index(rows: Native, lazy: Any, label: Any, drop: bool) -> Any:
+    need(isinstance(label, (str, int)) and kind_of(rows.lazy[label]._types()[0]) in "iufsMm", "the index is no plain column")
+    return lazy.set_index(label, drop=drop, sort=False)
+
+
+@rule("_shuffle", "SetIndexBlockwise", Gain.NONE)
+def set_index_in_place(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    need(not node.append, "the option append")
+    return rows.with_columns(with_index(rows, rows.lazy, node.other, node.drop), index=Index.SAME)

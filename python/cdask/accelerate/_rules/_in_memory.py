@@ -1,0 +1,69 @@
+"""Sources whose partitions are pandas objects of known dtypes."""
+from __future__ import annotations
+
+import functools
+import weakref
+from collections.abc import Sequence
+from typing import Any
+
+import pandas as pd
+
+from ... import dataframe as dd
+from ..._for_dask._dask_api import TaskRef
+from ...delayed import delayed
+from .._declined import need
+from .._dtypes import check_source, dtypes_of
+from .._translator import Gain, Native, Translator, rule
+
+_metas: dict[str, Any] = {}  # of the persisted results of native tasks, by their node's name
+
+
+def note_persisted(node: Any, meta: Any) -> None:
+    """The partitions on a cluster cannot be looked at."""
+    _metas[node._name] = meta
+    weakref.finalize(node, _metas.pop, node._name, None)
+
+
+def pruned(part: Any, columns: list[Any] | None = None) -> Any:
+    return part if columns is None else part[columns]
+
+
+def of_calls(calls: Sequence[Any], meta: Any) -> Native:
+    """Each partition is converted by a task, so no copy of all rows exists."""
+    check_source(meta)
+    need(meta.ndim == 1 or len(meta.columns), "it has no columns")
+    return Native(dd.from_delayed(calls, meta=meta), tuple(range(len(calls) + 1)), meta=meta)
+
+
+def of_parts(parts: Sequence[Any]) -> Native:
+    first = parts[0]
+    for part in parts:
+        need(part.ndim == first.ndim and dtypes_of(part) == dtypes_of(first) and part.index.dtype == first.index.dtype
+             and part.index.names == first.index.names
+             and (part.name == first.name if part.ndim == 1 else part.columns.equals(first.columns)), "its partitions differ in dtype")
+    return of_calls([delayed(functools.partial(pruned, part))() for part in parts], first.iloc[:0])
+
+
+def tasks_of(node: Any) -> list[Any]:
+    return [node._task((node._name, i), i) for i in range(node.npartitions)]
+
+
+@rule("io.io", "FromPandas FromPandasDivisions", Gain.NONE)
+def from_pandas(translator: Translator, node: Any) -> Native:
+    check_source(node._meta)
+    return of_parts([task() for task in tasks_of(node)])
+
+
+@rule("datasets", "Timeseries", Gain.NONE)
+def timeseries(translator: Translator, node: Any) -> Native:
+    """Dask's own tasks make the rows, from seeds that are fixed already."""
+    return of_calls([delayed(functools.partial(task))() for task in tasks_of(node)], node._meta)
+
+
+@rule("io.io", "FromGraph", Gain.NONE)
+def persisted(translator: Translator, node: Any) -> Native:
+    parts, columns = [node.layer[key] for key in node.operand("keys")], translator.columns_used(node)
+    if all(type(part) in (pd.DataFrame, pd.Series) for part in parts):
+        return of_parts([pruned(part, columns) for part in parts])
+    need(node._name in _metas and all(isinstance(part, TaskRef) for part in parts), "only running it shows its dtypes")
+    return of_calls([delayed(pruned)(part, columns) for part in parts], pruned(_metas[node._name], columns))

@@ -1,0 +1,211 @@
+"""Translates the nodes of Dask's expressions, each by the rule for its exact class."""
+from __future__ import annotations
+
+import dataclasses
+import enum
+import uuid
+import warnings
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any
+
+from .. import _abi
+from .._for_dask._dask_api import Expr
+from ..dataframe._calls._same_rows import have_other_rows
+from ..dataframe._expression._kinds import FrameBase, SeriesBase
+from ._declined import Declined, need, reason_of
+from ._dtypes import dtypes_of, kind_of, matched
+from ._nodes import from_tasks
+
+
+class Index(enum.Enum):
+    """How the native index relates to Dask's."""
+
+    SAME = enum.auto()
+    RENUMBERED = enum.auto()  # Dask numbers the rows of each partition from 0
+    OTHER = enum.auto()
+
+
+class Gain(enum.IntEnum):
+    NONE = 0
+    SOME = 1  # less than it costs to hand the rows back to Dask's tasks
+    MUCH = 2
+
+
+@dataclasses.dataclass
+class Native:
+    """A node as a lazy object of cdask's, which has the same rows and values."""
+
+    lazy: Any
+    bounds: tuple[int, ...] | None  # Dask's partition i is lazy.partitions[bounds[i]:bounds[i + 1]]. None: it has others
+    index: Index = Index.SAME
+    is_order_open: bool = False  # Dask promises no order, and so no row numbers either
+    meta: Any = None  # what Dask really computes, which is not always its `_meta`. None: the translator finds out
+    is_final: bool = False  # only _dtypes.finished() gives it Dask's dtypes, so no native step may follow
+    # The translator adds what the inputs have:
+    gain: Gain = Gain.NONE
+    has_mixed_dtypes: bool = False  # Dask has integers in some partitions of a column that has floats here
+    doubts: dict[Any, Any] = dataclasses.field(default_factory=dict)  # see Translator.occurs()
+
+    @property
+    def is_single(self) -> bool:
+        return self.bounds is not None and len(self.bounds) == 2
+
+    @property
+    def has_rows(self) -> bool:
+        """Else it is a scalar, or the reduction of a dataframe."""
+        return isinstance(self.lazy, (FrameBase, SeriesBase))
+
+    @property
+    def ndim(self) -> int:
+        return int(getattr(self.meta, "ndim", 0))
+
+    @property
+    def kinds(self) -> set[str]:
+        return set(map(kind_of, self.lazy._types()))
+
+    def with_columns(self, lazy: Any, **facts: Any) -> Native:
+        """Other values for the same rows."""
+        return Native(lazy, **{"bounds": self.bounds, "index": self.index, "is_order_open": self.is_order_open, **facts})
+
+    def with_rows(self, lazy: Any, **facts: Any) -> Native:
+        """Some of the rows, or the same in another order."""
+        return self.with_columns(lazy, **{"index": Index.SAME if self.index is Index.SAME else Index.OTHER, **facts})
+
+
+def single(lazy: Any, is_single: bool = True) -> tuple[int, ...] | None:
+    """The bounds for what Dask has in one partition."""
+    return (0, lazy.npartitions) if is_single else None
+
+
+Rule = Callable[["Translator", Any], Native]
+RULES: dict[str, tuple[Rule, Gain]] = {}
+
+
+def rule(module: str, classes: str, gain: Gain) -> Callable[[Rule], Rule]:
+    def register(function: Rule) -> Rule:
+        RULES.update({f"{module}.{name}": (function, gain) for name in classes.split()})
+        return function
+    return register
+
+
+def class_of(node: Any) -> str:
+    """Its key in RULES. Other libraries' subclasses have none."""
+    return f"{type(node).__module__.removeprefix('dask.dataframe.').removeprefix('dask_expr.')}.{type(node).__name__}"
+
+
+def name_of(node: Any) -> str:
+    """For the report."""
+    own = next((node.operand(key) for key in ("label", "attr") if key in node._parameters), None)
+    return own or ("groupby." if class_of(node).startswith("_groupby") else "") + type(node).__name__
+
+
+def inputs_first(roots: Iterable[Any], is_leaf: Callable[[Any], Any] = lambda node: False) -> Iterator[Any]:
+    """Each node once. It does not recurse, since chains may be long."""
+    seen, stack = set(), [(root, False) for root in roots]
+    while stack:
+        node, is_ready = stack.pop()
+        if is_ready:
+            yield node
+        elif node._name not in seen:
+            seen.add(node._name)
+            stack.append((node, True))
+            stack += [] if is_leaf(node) else [(one, False) for one in node.dependencies()]
+
+
+def looks_alike(left: Any, right: Any) -> bool:
+    if not hasattr(left, "index") or isinstance(left, str):
+        return type(left) is type(right)
+    return (left.ndim == right.ndim and dtypes_of(left) == dtypes_of(right) and (left.ndim == 2 or left.name == right.name)
+            and left.index.nlevels == 1 and left.index.dtype == right.index.dtype and left.index.name == right.index.name)
+
+
+class Translator:
+    """`answers` are those to the doubts so far. Unless `is_optimized`, Dask would still move filters and merge partitions."""
+
+    def __init__(self, roots: Iterable[Any], answers: dict[Any, bool], is_optimized: bool) -> None:
+        self.answers, self.is_optimized = answers, is_optimized
+        self.natives: dict[str, Native] = {}
+        self.reasons: dict[str, str] = {}
+        self.consumers: dict[str, list[Any]] = {root._name: [None] for root in roots}
+        self.nodes = list(inputs_first(roots))
+        for node in self.nodes:
+            for one in node.dependencies():
+                self.consumers.setdefault(one._name, []).append(node)
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")  # Dask has given its own
+            for node in self.nodes:
+                try:
+                    self.natives[node._name] = self.translate(node)
+                except Exception as problem:
+                    self.reasons[node._name] = reason_of(problem)
+
+    def translate(self, node: Any) -> Native:
+        need(class_of(node) in RULES, "it has no native rule")
+        function, gain = RULES[class_of(node)]
+        self.node = node
+        self.used: dict[str, Native] = {}
+        self.doubts: dict[Any, Any] = {}
+        made = function(self, node)
+        if made.meta is None:
+            made.meta = self.meta()
+        if made.meta is not node._meta and looks_alike(made.meta, node._meta):
+            made.meta = node._meta
+        if made.has_rows and not made.is_final:
+            made.lazy = matched(made.lazy, made.meta)
+        made.gain, made.doubts = max(gain, made.gain), made.doubts | self.doubts
+        for one in self.used.values():
+            made.gain = max(made.gain, one.gain)
+            made.has_mixed_dtypes |= one.has_mixed_dtypes
+            made.doubts |= one.doubts
+        return made
+
+    # ---- for rules ----
+
+    def of(self, node: Any) -> Native:
+        if node._name not in self.natives:
+            raise Declined
+        found = self.used[node._name] = self.natives[node._name]
+        need(not found.is_final, "its input has unknown categories")
+        return found
+
+    def rows(self, node: Any, kinds: str | None = None) -> Native:
+        """A dataframe or series, whose columns are of these kinds."""
+        found = self.of(node)
+        need(found.has_rows, "its input is a reduction")
+        need(kinds is None or found.kinds <= set(kinds), "cdask may answer otherwise for these dtypes")
+        return found
+
+    def beside(self, rows: Native, node: Any) -> Any:
+        """A lazy operand that needs no alignment with `rows`. Dask would align each partition by itself."""
+        lazy = self.of(node).lazy
+        need(not have_other_rows(rows.lazy, lazy), "its operands have different rows")
+        return lazy
+
+    def meta(self) -> Any:
+        """The `_meta` that the node would have if those of its inputs were true."""
+        def real(operand: Any) -> Any:
+            found = self.used.get(operand._name) if isinstance(operand, Expr) else None
+            return operand if found is None else from_tasks({}, found.meta, (None, None), [], f"meta-{uuid.uuid4().hex}")
+
+        if all(self.used[one._name].meta is one._meta for one in self.node.dependencies() if one._name in self.used):
+            return self.node._meta
+        return type(self.node)(*map(real, self.node.operands))._meta
+
+    def occurs(self, mask: Any) -> bool:
+        """Whether any row of a lazy mask is true, where Dask's dtypes or values depend on that. It is taken to be false until the
+        plan has computed it. If it turns out true, the plan translates again."""
+        need(self.is_optimized, "Dask's optimizer decides which rows get here")
+        key = (self.node._name, len(self.doubts))
+        self.doubts[key] = mask
+        return self.answers.get(key, False)
+
+    def has_nulls(self, column: Any) -> bool:
+        return _abi.dk_frame_column_nulls(column._frame, 0) != _abi.DK_NULLS_NONE and self.occurs(column.isna())
+
+    def columns_used(self, node: Any) -> list[Any] | None:
+        """Of a source that Dask cannot prune. None: all."""
+        consumers = self.consumers[node._name]
+        if node.ndim != 2 or any(class_of(one) != "_expr.Projection" for one in consumers):
+            return None
+        used = {label for one in consumers for label in one.columns}
+        return [label for label in node.columns if label in used]

@@ -1,0 +1,251 @@
+"""cdask.accelerate gives Dask's answers by every way of computing, and runs natively what it should."""
+import subprocess
+import sys
+
+import pandas as pd
+import pytest
+
+dd = pytest.importorskip("dask.dataframe")
+
+import dask  # noqa: E402
+from accelerated import SOURCES, accelerated, assert_same, computed, orders, write_sources  # noqa: E402
+from test_guest import run  # noqa: E402
+
+from cdask import accelerate  # noqa: E402
+from cdask.accelerate import _compare, _schedulers  # noqa: E402
+
+NATIVE, PARTLY, DASK = "native", "partly native", "Dask"
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    return write_sources(tmp_path_factory.mktemp("sources"))
+
+
+def check(program, route, is_ordered=True):
+    expected = computed(program)
+    with accelerated() as entries:
+        assert_same(computed(program), expected, is_ordered)
+    assert entries[-1].route == route, entries[-1]
+    return entries[-1]
+
+
+def seen(part):
+    return f"{list(part.index)} {list(part.dtypes)}"
+
+
+@pytest.mark.always
+@pytest.mark.parametrize("source", SOURCES)
+def test_each_source_is_native(folder, source):
+    def program():
+        df = SOURCES[source](folder)
+        return df[df.x > 0].groupby("city", observed=True).agg({"n": "sum", "y": "mean"})
+    check(program, NATIVE, is_ordered=False)
+
+
+@pytest.mark.parametrize("blocksize", [*range(300, 330, 6), 1500])
+def test_a_function_sees_the_blocks_of_a_csv_file(folder, blocksize):
+    def program():
+        return dd.read_csv(folder / "all.csv", blocksize=blocksize, usecols=["id"]).map_partitions(seen)
+    with accelerated():
+        found = computed(program)
+    assert_same(found, computed(program))
+
+
+def test_a_function_runs_once_and_gets_only_its_columns(folder):
+    calls = []
+
+    def noted(part):
+        calls.append(list(part.columns))
+        return part
+
+    df = SOURCES["csv"](folder)[["k", "x"]]
+    df = df.map_partitions(noted, meta=df._meta)
+    with accelerated() as entries:
+        dask.compute(df.k.sum(), df.groupby("k").x.max())
+    assert calls == [["k", "x"]] * df.npartitions
+    assert entries[-1].native == ["read-csv"]
+    assert entries[-1].reasons == ["MapPartitions: it calls a function with each partition"]
+
+
+@pytest.mark.parametrize(("keys", "dtype"), [(5, "int64"), (7, "float64")])
+def test_the_data_decide_the_dtype_after_a_left_join(folder, keys, dtype):
+    def program():
+        df = SOURCES["parquet"](folder)
+        df = df[df.k < keys].merge(dd.read_parquet(folder / "zones.parquet"), on="k", how="left")
+        return df["size"].fillna(0).groupby(df.city).sum()
+    check(program, NATIVE, is_ordered=False)
+    assert computed(program).dtype == dtype
+
+
+def test_a_lambda_is_translated_and_reads_its_variables_late(folder):
+    names = {"Oslo": "north"}
+    made = SOURCES["csv"](folder).city.apply(lambda city: names.get(city, "?"), meta=("other", "int64"))
+    names["Lima"] = "south"
+    assert "Apply" in check(lambda: made, NATIVE).native
+
+
+def test_rows_that_need_python_leave_the_function_to_dask(folder):
+    def inverse(n):
+        try:
+            return 1 / n
+        except ZeroDivisionError:
+            return "none"
+    check(lambda: SOURCES["csv"](folder).n.apply(inverse, meta=("n", "object")), PARTLY)
+
+
+def test_dask_takes_over_where_cdask_refuses_a_value(folder):
+    entry = check(lambda: (SOURCES["parquet"](folder).id * 9).astype("int8").to_frame().map_partitions(lambda part: part), DASK)
+    assert "cdask raised" in entry.reasons[0]
+
+
+def test_errors_are_those_of_dask(tmp_path):
+    (tmp_path / "a.csv").write_text("n\n" + "1\n" * 20 + "word\n")
+    with accelerated(), pytest.raises(ValueError, match="Mismatched dtypes"):
+        dd.read_csv(tmp_path / "a.csv").n.sum().compute()
+
+
+def test_unknown_categories_are_those_of_each_partition(folder):
+    check(lambda: dd.read_csv(folder / "all.csv", blocksize=400, dtype={"s": "category"}), PARTLY)
+
+
+def test_remote_files(folder):
+    df = SOURCES["csv"](folder)
+    df.to_csv("memory://accelerated/*.csv")
+    df.to_parquet("memory://accelerated/table")
+    check(lambda: dd.read_csv("memory://accelerated/*.csv").y.sum(), NATIVE)
+    check(lambda: dd.read_parquet("memory://accelerated/table").y.sum(), NATIVE)
+
+
+WRITES = {"csv": (lambda df, to: df.to_csv(to / "*.csv"), NATIVE),
+          "csv folder": (lambda df, to: df.to_csv(to, index=False, sep=";"), NATIVE),
+          "one csv": (lambda df, to: df.to_csv(to / "a.csv.gz", single_file=True), NATIVE),
+          "csv by pandas": (lambda df, to: df.to_csv(to / "*.csv", float_format="%.1f"), PARTLY),
+          "json": (lambda df, to: df.to_json(to / "*.json", date_format="iso"), PARTLY),
+          "parquet": (lambda df, to: df.to_parquet(to), PARTLY),
+          "folders": (lambda df, to: df.to_parquet(to, partition_on="k", write_index=False), PARTLY)}
+
+
+@pytest.mark.parametrize("name", WRITES)
+def test_files_have_the_same_names_and_bytes(folder, tmp_path, name):
+    def written(target):
+        df = SOURCES["csv"](folder)
+        returned = WRITES[name][0](df[df.n > 0].assign(third=lambda rows: rows.y / 3), target)
+        return str(returned).replace(str(target), ""), {one.relative_to(target): one.read_bytes() for one in target.rglob("*.*")}
+
+    with accelerated() as entries:
+        found = written(tmp_path / "ours")
+    assert found[1] and found == written(tmp_path / "dasks")
+    assert [entry.route for entry in entries] == [WRITES[name][1]]
+
+
+def test_persisted_partitions_are_pandas_objects(folder):
+    df = SOURCES["csv"](folder)
+    with accelerated() as entries:
+        kept, total = dask.persist(df[df.flag], df.y.sum())
+    assert type(kept) is dd.DataFrame and entries[0].route == NATIVE
+    assert_same(kept.map_partitions(seen).compute(), df[df.flag].map_partitions(seen).compute())
+    assert_same(total.compute(), df.y.sum().compute())
+
+
+def test_callbacks_see_the_native_tasks(folder):
+    keys = []
+    with dask.callbacks.Callback(pretask=lambda key, *_: keys.append(key)), accelerated() as entries:
+        assert SOURCES["csv"](folder).y.sum().compute() == orders().y.sum()
+    assert keys and entries[0].route == NATIVE
+
+
+def test_other_collections_use_the_schedulers_of_cdask():
+    import dask.array as da
+    import dask.bag as db
+    with accelerated() as entries:
+        assert da.arange(9, chunks=2).persist().sum().compute() == 36
+        assert db.range(9, npartitions=2).sum().compute() == 36
+        assert dask.compute({"a": dask.delayed(abs)(-2)}, 3) == ({"a": 2}, 3)
+    assert [entry.uses_own_scheduler for entry in entries] == [True] * 4
+
+
+def test_an_untested_version_and_a_foreign_scheduler_are_left_alone(folder, monkeypatch):
+    with dask.config.set(scheduler=lambda *args, **options: dask.get(*args, **options)):
+        check(lambda: SOURCES["parquet"](folder).y.sum(), DASK)
+    monkeypatch.setattr(dask, "__version__", "2099.1.0")
+    assert "untested" in check(lambda: SOURCES["parquet"](folder).y.sum(), DASK).reasons[0]
+
+
+def test_on_a_cluster_of_dask(folder):
+    distributed = pytest.importorskip("distributed")
+    df = SOURCES["csv"](folder)
+    means, parts = df.groupby("k", sort=True).y.mean(), df[df.y > df.y.mean()].map_partitions(seen)
+    expected = dask.compute(means, parts, df.shuffle("k").n.sum())
+    with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None, host="127.0.0.1") as client:
+        with accelerated() as entries:
+            kept = client.persist(df)
+            assert isinstance(distributed.futures_of(kept)[0].result(), pd.DataFrame)
+            for found in means.compute(), client.compute(means).result(), kept.groupby("k", sort=True).y.mean().compute():
+                assert_same(found, expected[0])
+            assert_same(parts.compute(), expected[1])
+            assert_same(df.shuffle("k").map_partitions(lambda part: part).n.sum().compute(), expected[2])
+            assert [entry.route for entry in entries] == [NATIVE] * 4 + [PARTLY] * 2, str(entries)
+
+            client.run(exec, "import sys; sys.modules['cdask'] = None")
+            _schedulers._builds.clear()
+            assert_same(means.compute(), expected[0])
+            assert entries[-1].route == DASK and "does not have this build" in entries[-1].reasons[0]
+
+
+def test_rows_without_columns_reach_dask():
+    import cdask.dataframe
+    rows = orders().set_index("id")[[]]
+    made = cdask.dataframe.from_pandas(orders(), npartitions=2).set_index("id", sort=False)[[]].rename_axis(["id"])
+    assert made.to_dask().compute().index.equals(rows.index)
+
+
+def test_uninstall_restores_dask():
+    def functions():
+        return dask.compute, dask.base.compute, dask.persist, dd.DataFrame.persist, dd.to_csv
+
+    before = functions()
+    accelerate.install()
+    accelerate.install()
+    during = functions()
+    accelerate.uninstall()
+    assert functions() == before and not set(before) & set(during)
+
+
+def test_the_extension_of_ipython():
+    pytest.importorskip("IPython")
+    assert run("""
+import dask, IPython, cdask.accelerate
+shell, own = IPython.InteractiveShell(), dask.compute
+print(hasattr(own, "__wrapped__"))
+for magic in "load_ext", "unload_ext":
+    shell.run_line_magic(magic, "cdask.accelerate")
+    print(dask.compute is own)
+""").split() == ["False", "False", "True"]
+
+
+@pytest.mark.parametrize("start", [["job.py"], ["-m", "job"]])
+def test_the_command_reports_and_compares(folder, tmp_path, start):
+    (tmp_path / "job.py").write_text(f"""import sys, dask.dataframe as dd
+df = dd.read_parquet({str(folder / "parquet")!r})
+print(__name__, sys.argv[1:], df.n.max().compute())
+df.to_parquet("out", append=True)
+df.to_csv("out.csv", single_file=True, mode="a", header=False)
+sys.exit(3)
+""")
+    done = subprocess.run([sys.executable, "-m", "cdask.accelerate", "--compare", *start, "--report", "-m"], cwd=tmp_path,
+                          capture_output=True, text=True)
+    assert (done.returncode, done.stdout) == (3, "__main__ ['--report', '-m'] 8\n"), done.stderr
+    for words in "functions run twice", "job.py:3: compute", "gives the same result", "job.py:5: to_csv", "to_csv: the option mode":
+        assert words in done.stderr
+    assert done.stderr.count("compared") == 1
+    assert len((tmp_path / "out.csv").read_text().splitlines()) == len(pd.read_parquet(tmp_path / "out")) == len(orders())
+
+
+def test_a_comparison_tells_order_from_values():
+    rows = orders().set_index("id")
+    assert _compare.verdict(rows, rows) == _compare.SAME
+    assert _compare.verdict(rows[::-1], rows) == _compare.REORDERED
+    for other in rows.assign(y=rows.y + 1), rows.astype({"k": float}), rows[1:], rows.set_axis(rows.index + 1):
+        assert "DIFFERENT" in _compare.verdict(other, rows)
+    assert "DIFFERENT" in _compare.verdict(1, 2)
