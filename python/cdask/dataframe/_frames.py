@@ -422,6 +422,8 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
     def __getitem__(self, key):
         if isinstance(key, _outputs.Array):
             key = key.beside(self.index.to_series())
+        if is_dask_array(key) and key.dtype == bool:
+            return self.loc[key]
         if isinstance(key, Series):
             return filtered(self, key)
         if callable(key):
@@ -595,6 +597,8 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
             return _axes.with_names(found, self.columns.names[-found.columns.nlevels:])
         if isinstance(key, _outputs.Array):
             key = key.beside(self.index.to_series())
+        if is_dask_array(key) and key.dtype == bool:
+            return self.loc[key]
         if isinstance(key, Series):
             return filtered(self, key)
         if isinstance(key, DataFrame):

@@ -19,6 +19,7 @@ from ._operations._axes import Value
 from ._operations._categorical import Categories
 from ._operations._columns import Choice
 from ._operations._datetimes import Datetimes
+from ._operations._lazy_array import Array
 from ._operations._lists import Accessor
 from ._operations._loc import Loc
 from ._operations._logical_columns import WideDatetimes
@@ -126,8 +127,11 @@ def with_key(args: tuple, kwargs: dict[str, Any]) -> Arguments:
 
 def with_conditions(args: tuple, kwargs: dict[str, Any]) -> Arguments:
     """Of where() and mask()."""
+    def given(one: Any) -> Any:
+        return one.beside(rows) if isinstance(one, Array) else evaluated(one, rows)
+
     rows, *others = args
-    return (rows, *(evaluated(one, rows) for one in others)), {key: evaluated(one, rows) for key, one in kwargs.items()}
+    return (rows, *map(given, others)), {key: given(one) for key, one in kwargs.items()}
 
 
 def with_cases(args: tuple, kwargs: dict[str, Any]) -> Arguments:

@@ -59,12 +59,16 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = ()) -> tu
     return HighLevelGraph(layers, {**graph.dependencies, name: set(rows.__dask_layers__())}), name
 
 
+def lengths_of(rows: Any) -> tuple[int, ...]:
+    return tuple(rows.map_partitions(len, meta=pd.Series(dtype="int64")).compute().tolist())
+
+
 def array_of(rows: Any, function: Callable, *args: Any, lengths: Any = None, meta: Any = None) -> Any:
     """An array of Dask: what `function` makes of the partitions, one below the other. `lengths` is how many rows they have, or
     True: they are counted now.   Errors: ValueError."""
     import dask.array as da
     if lengths is True:
-        lengths = rows.map_partitions(len, meta=pd.Series(dtype="int64")).compute().tolist()
+        lengths = lengths_of(rows)
     if not isinstance(lengths, (list, tuple, type(None))):
         raise ValueError(f"Unexpected value for `lengths`: {lengths!r}; expected True, or a length for each partition")
     if lengths is not None and len(lengths) != rows.npartitions:

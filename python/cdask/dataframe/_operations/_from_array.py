@@ -13,7 +13,7 @@ from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._from_memory import from_pandas
 from .._functions._mapped import from_lazy_calls, from_map, result_of
 from .._support._typed import type_with_na
-from ._outputs import Array
+from ._lazy_array import Array
 
 
 def with_mask(rows: Any, mask: Any) -> Any:
@@ -75,7 +75,7 @@ def from_array(arr: Any, chunksize: int = 50_000, columns: Any = None, meta: Any
     -------
     DataFrame or Series
     """
-    if not isinstance(arr, DaskCollection) and hasattr(arr, "dask"):
+    if isinstance(arr, Array) or not isinstance(arr, DaskCollection) and hasattr(arr, "dask"):
         return from_dask_array(arr, columns, meta=meta)
     if isinstance(arr, np.ndarray):
         return from_pandas(rows_of(arr, 0, columns), chunksize=chunksize)
@@ -106,7 +106,7 @@ def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = 
     DataFrame or Series
     """
     if isinstance(x, Array):
-        return of_values(x, columns, index)
+        return of_values(x, columns, index) if x._rows is not None else from_dask_array(x.to_dask_array(), columns, index, meta)
     if index is not None and not hasattr(index, "npartitions"):
         raise ValueError(f"the index must be an instance of a lazy Index, such as df.index, not {type(index).__name__}")
     if x.ndim == 2 and x.shape[1] != x.shape[1]:
@@ -129,11 +129,8 @@ def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = 
 
 def of_values(values: Array, columns: Any, index: Any) -> Any:
     """The same for the values of a lazy dataframe or column, which are lazy, too."""
-    rows = values._rows
-    if columns is not None or hasattr(rows, "columns"):
-        rows = rows.rename(columns) if not hasattr(rows, "columns") else rows._renamed(columns or range(len(rows._names())))
-    elif rows.name is not None:
-        rows = rows.rename(None)
+    rows = values._rows.to_frame() if values.ndim == 1 and isinstance(columns, (list, pd.Index)) else values._rows
+    rows = rows.rename(columns) if rows.ndim == 1 else rows._renamed(range(len(rows._names())) if columns is None else columns)
     if index is None:
         return rows.reset_index(drop=True)
     if index.npartitions != rows.npartitions:

@@ -18,10 +18,10 @@ from .._functions._mapped import divided
 from .._functions._numbered import placed
 from ._dask_collections import is_dask_array
 from ._from_array import column_of
+from ._lazy_array import Array
 from ._levels import by_levels
 from ._logical_columns import rows_by_index
 from ._object_keys import rows_by_objects
-from ._outputs import Array
 from ._places import columns_of
 from ._replacing import put
 
