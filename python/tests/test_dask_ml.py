@@ -47,6 +47,13 @@ def test_scaler_and_split_of_a_converted_dataframe():
     assert sorted([*train.index.compute(), *test.index.compute()]) == list(range(120))
 
 
+def test_split_and_prediction_of_a_dataframe_of_cdask():
+    rows = dd.from_pandas(pd.DataFrame(X, columns=list("abc")).assign(y=Y), npartitions=3)
+    x, x_test, y, y_test = model_selection.train_test_split(rows[list("abc")], rows.y, shuffle=True, random_state=0)
+    predicted = wrappers.ParallelPostFit(Ridge(1e-9).fit(x.compute(), y.compute())).predict(x_test)
+    np.testing.assert_allclose(x_test.assign(p=predicted).p.compute(), y_test.compute())
+
+
 def test_incremental_fit_and_parallel_prediction():
     x, y = da.from_array(X, (40, 3)), da.from_array(Y, 40)
     found = wrappers.Incremental(SGDRegressor(shuffle=False), shuffle_blocks=False).fit(x, y)
