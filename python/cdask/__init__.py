@@ -12,7 +12,7 @@ if sys.version_info < (3, 10):
 
 from . import _abi, _moved, _wiring, config, local, multiprocessing, threaded
 from ._for_dask import _dask_hooks, _dask_ml
-from ._support import _absent
+from ._support import _absent, _submodules
 from ._binding._annotations import annotate, get_annotations
 from ._computing._collections import compute, explain, is_dask_collection, persist, visualize
 from ._binding._dashboard import dashboard
@@ -35,6 +35,7 @@ def __getattr__(name):
 
 __version__ = _abi.dk_version().decode()
 _moved.install()
+_submodules.install()
 _wiring.provide_upcalls()
 _dask_hooks.install()
 _dask_ml.install()

@@ -9,8 +9,10 @@ from ._binding._annotations import annotate, get_annotations
 from ._computing._collections import compute, is_dask_collection, persist, visualize
 from ._computing._traversal import collect, is_collection
 from ._serializing import _pickling
+from ._support import _submodules
 from ._tasks import filled
 
+__getattr__ = _submodules.getattr_of(__name__)
 __all__ = ["annotate", "compute", "get_annotations", "is_dask_collection", "persist", "tokenize", "visualize"]
 
 

@@ -18,10 +18,12 @@ import time
 
 from . import _abi, _context
 from ._binding import _errors
-from ._support import _shown
+from ._support import _shown, _submodules
 from ._computing._watching import Watcher
 from .callbacks import Callback
 
+__path__: list[str] = []  # _submodules.py has its submodules
+__getattr__ = _submodules.getattr_of(__name__)
 __all__ = ["CacheProfiler", "Callback", "Profile", "Profiler", "ProgressBar", "ResourceProfiler", "visualize"]
 
 

@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from . import _submodules
+
 PANDAS = "compute() and continue with pandas, or call a function with each partition with map_partitions()"
 FRAMES = {  # names of pandas' and Dask's dataframes and columns, by what to do instead
     "np.asarray() gives the values": "array to_records",
@@ -29,16 +31,13 @@ MODULE = {  # of the package, for which Dask's name is dask
     "import cdask.distributed": "distributed",
     "import cdask.diagnostics": "diagnostics",
     "import cdask.callbacks": "callbacks",
-    "cdask.base.tokenize() makes tokens": "tokenize",
-    "visualize() and explain() show what is run, in its order": "order optimize optimization",
-    "it is internal to Dask": """Expr HLGExpr LLGExpr SingletonExpr annotations backends blockwise bytes
-        context core hashing highlevelgraph istask layers system typing widgets""",
+    "visualize() and explain() show what is run, in its order": "optimize",
+    "it is internal to Dask": "Expr HLGExpr LLGExpr SingletonExpr annotations backends context istask widgets",
 }
 DATAFRAMES = {  # the module dask.dataframe
     "from_pandas() takes a dataframe, and map_partitions() makes others of it": "from_graph",
-    "it is a method of dataframes": "groupby rolling shuffle",
-    PANDAS: """accessor annotations backends categorical core dask dask_expr dispatch
-        get_collection_type hyperloglog methods multi partitionquantiles""",
+    "it is a method of dataframes": "shuffle",
+    PANDAS: "accessor annotations backends categorical dask get_collection_type hyperloglog methods partitionquantiles",
 }
 DISTRIBUTED = {
     "ActorFuture is what the methods of actors return": "BaseActorFuture",
@@ -75,6 +74,8 @@ def module_getattr(module: str, table: dict[str, str], like: Any = None) -> Call
     """The __getattr__ of a module, for names of Dask's that it lacks, and for those of the module `like`, which need no lazy
     objects."""
     def __getattr__(name: str) -> Any:
+        if _submodules.is_listed(f"{module}.{name}"):
+            return _submodules.getattr_of(module)(name)
         today = advice_for(name, table)
         if today is None and not name.startswith("_") and hasattr(like, name):
             raise AttributeError(f"module {module!r} has no attribute {name!r}: use {like.__name__}.{name}", name=name)

@@ -25,6 +25,7 @@ from ._formats._tables._methods import to_delta, to_deltalake, to_iceberg
 from ._formats._writing import to_csv, to_hdf, to_json
 from ._frames import DataFrame, Series
 from ._functions._mapped import from_delayed, from_map, map_overlap
+from ._groups import _group_kinds  # noqa: F401 - no module is left to be imported during a fork
 from ._groups._groupby import GroupBy
 from ._index import Index
 from ._operations._concat import concat

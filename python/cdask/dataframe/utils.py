@@ -8,11 +8,13 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._support import _submodules
 from ._expression._kinds import FrameBase, SeriesBase
 from ._functions._meta import as_described, dtype_named, example, has_index, is_pair
 from ._index import Index, MultiIndex
 from ._scalars import Scalar
 
+__getattr__ = _submodules.getattr_of(__name__)
 __all__ = ["assert_eq", "has_known_categories", "is_dataframe_like", "is_index_like", "is_series_like", "make_meta",
            "pyarrow_strings_enabled", "valid_divisions"]
 

@@ -5,7 +5,7 @@ import threading
 import weakref
 
 from .. import config
-from .._support import _upcalls
+from .._support import _submodules, _upcalls
 from .._support._clients import current_client, open_current_client
 from .._binding._ignored import warn_of_unused
 from .._binding._waiting import seconds
@@ -22,6 +22,7 @@ from .security import Security
 from .shown import bytes_text, page_of
 from .submitting import Submitting
 
+__getattr__ = _submodules.getattr_of(__name__)
 __all__ = ["Client", "Security", "default_client", "get_client"]
 
 

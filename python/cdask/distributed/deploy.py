@@ -12,7 +12,7 @@ import warnings
 import weakref
 
 from .. import _abi, _context, _tasks
-from .._support import _upcalls
+from .._support import _submodules, _upcalls
 from .._binding._errors import call
 from .._binding._ignored import warn_of_unused
 from .._support._sizes import parse_bytes
@@ -24,6 +24,8 @@ from .security import check_encryption
 from .shown import bytes_text, dashboard_link, page_of
 from .worker import Worker
 
+__path__: list[str] = []  # _submodules.py has its submodules
+__getattr__ = _submodules.getattr_of(__name__)
 _logger = logging.getLogger("distributed.nanny")
 
 

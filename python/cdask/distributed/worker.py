@@ -4,6 +4,7 @@ import os
 
 from .. import _tasks
 from .._tasks import Reschedule  # noqa: F401: is one of ours
+from .._support import _submodules
 from .._support._sizes import parse_bytes
 from .local_workers import END, START
 from .nodes import Node
@@ -11,6 +12,8 @@ from .opened import client_for
 from .plugins import take_file
 from .security import tls_fields
 from .worker_thread import WorkerThread
+
+__getattr__ = _submodules.getattr_of(__name__)
 
 
 class Worker(Node):
