@@ -24,7 +24,7 @@ from ._operations._concat import concat
 from ._operations._foreign import Foreign
 from ._operations._operators import Operators
 from ._operations._reduced import rows_of
-from ._support._mixed import WRITERS, written
+from ._support._mixed import OUTPUTS, as_table, attribute_of
 
 
 def rounded(value, decimals):
@@ -185,7 +185,7 @@ class RowIndexer:
             found = key
         if isinstance(found, str) and names.count(found) == 1:
             return delayed(self.row._types()[0].type)(self.row[found])
-        return delayed(getattr)(self.row, self.name)[key]
+        return as_table(delayed(getattr)(self.row, self.name)[key])
 
 
 @constructs("row")
@@ -225,14 +225,16 @@ class Row(RowBase, Foreign, Operators):
         if not name.startswith("_") and name in self._names() and not hasattr(pd.Series, name):
             return self[name]
         if not name.startswith("_") and callable(getattr(pd.Series, name, None)):
-            method = functools.partial(delayed(Method(None, name)), self)  # pandas has the values at once
-            return functools.partial(written, method) if name in WRITERS else method
+            if name in OUTPUTS:
+                return attribute_of(self, name)
+            method = delayed(Method(None, name))  # pandas has the values at once
+            return lambda *args, **kwargs: as_table(method(self, *args, **kwargs))
         if name in ("shape", "size", "empty") and name not in self._names():
             return getattr(self.index, name)
         if name in ("loc", "iloc", "at", "iat") and name not in self._names() and has_one_dtype(self):
             return RowIndexer(self, name)
         if name in ("values", "loc", "iloc", "at", "iat", "T") and name not in self._names():
-            return delayed(getattr)(self, name)
+            return as_table(delayed(getattr)(self, name))
         raise missing(self, name, {}, pd.Series, otherwise="compute() gives a pandas.Series")
 
     def __len__(self):
@@ -281,7 +283,7 @@ class Row(RowBase, Foreign, Operators):
         if callable(name):
             name = name(self)
         if isinstance(name, (Collection, list, slice, np.ndarray, pd.Series)):
-            return delayed(operator.getitem)(self, name)
+            return as_table(delayed(operator.getitem)(self, name))
         return Scalar(_abi.dk_col(self._frame, _labels.encoded(name)))
 
     def __repr__(self):

@@ -17,6 +17,7 @@ from .._expression._collections import Collection
 from .._functions._dispatch import on_partitions
 from .._functions._mapped import divided
 from .._functions._numbered import is_for_rows, placed
+from .._support._mixed import DelayedTable
 from ._joins import merge_asof
 from ._places import value_at
 from ._reduced import reduced
@@ -299,7 +300,7 @@ class FrameAxes(Collection):
         """The transpose. Its number of columns is unknown, so it is a delayed object that computes to a pandas.DataFrame.
 
         Follows :attr:`pandas.DataFrame.T`."""
-        return delayed(transposed)(self)
+        return DelayedTable(delayed(transposed)(self))
 
     def transpose(self) -> Any:
         """Returns the transpose. See :attr:`T`.

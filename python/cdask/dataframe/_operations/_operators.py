@@ -212,7 +212,7 @@ def by_pandas(operation, lazy, other, args, kwargs):
         return operation(as_numbers(lazy), as_numbers(other))
     if isinstance(lazy, RowBase) and pd.api.types.is_scalar(other):
         operation(lazy._example(), other)  # which raises pandas' errors now
-        return delayed(operation)(lazy, other)
+        return DelayedTable(delayed(operation)(lazy, other))
     has_columns = type(lazy).__name__ == "DataFrame"
     if isinstance(other, pd.DataFrame) or isinstance(other, pd.Series) and not has_columns:
         other = operand(other)

@@ -8,12 +8,13 @@ import pandas as pd
 from ..._calls import Call, Slot
 from ..._computing._endings import Ending
 from ..._support._pandas_versions import IS_PANDAS_2
-from ...delayed import Delayed, delayed
+from ...delayed import delayed
 from .._calls._native import joined_key
+from .._support._mixed import DelayedTable
 from ._object_keys import as_key
 
 
-class RowCounts(Delayed):
+class RowCounts(DelayedTable):
     """A delayed pandas.Series. compute() assembles it in the client, since it may be larger than a worker."""
 
     __slots__ = ()
@@ -25,7 +26,7 @@ class RowCounts(Delayed):
         inputs, options = [rows.drop_duplicates(split_out=1), counts], (normalize, sort, ascending, dropna)
         made = delayed(counted)(*inputs, *options)
         made._handle.ending = Ending(Call(counted, (Slot(0), Slot(1), *options), {}, True), inputs)
-        self._handle, self._label, self._nout = made._handle, made._label, made._nout
+        super().__init__(made)
 
 
 def has_categories(dtypes: Any) -> bool:

@@ -1,26 +1,26 @@
-"""Tables whose columns have values of several types, such as describe() makes of times: counts, and times."""
+"""Delayed pandas objects, for results whose columns are unknown or have values of several types, as describe() makes of times."""
 from __future__ import annotations
 
-import functools
+import operator
+from collections.abc import Callable, Iterator
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
+from ..._computing import _collections, _replay
 from ..._support._shown import structure_of, well_formed
-from ...delayed import Delayed, delayed
+from ...delayed import Delayed, DelayedAttribute, delayed
 
-WRITERS = ("to_csv", "to_json", "to_parquet", "to_feather", "to_orc", "to_hdf", "to_sql")
-
-
-def written(method: Any, /, *args: Any, compute: bool = True, single_file: bool = True, **kwargs: Any) -> Any:
-    """Calls a delayed writer of pandas now, as nobody computes the result of Dask's. That result can still be computed.
-    pandas always writes a single file."""
-    call = method(*args, **kwargs)
-    return delayed(call.compute()) if compute else call
+# The methods that are called for their effect, so that nobody computes their result.
+OUTPUTS = frozenset("""boxplot hist info plot to_clipboard to_csv to_delta to_excel to_feather to_hdf to_html to_iceberg to_json
+    to_latex to_markdown to_orc to_parquet to_pickle to_sql to_stata to_string to_xml""".split())
+BINARY = "add sub mul truediv floordiv mod pow matmul and or xor".split()
+OPERATORS = *BINARY, *(f"r{name}" for name in BINARY), *"eq ne lt le gt ge neg pos abs invert getitem".split()
 
 
 class DelayedTable(Delayed):
-    """A delayed pandas object where Dask has a dataframe or a series."""
+    """A delayed pandas object where Dask has a dataframe or a series. Its attributes, items and operators give such objects."""
 
     __slots__ = ()
 
@@ -28,13 +28,70 @@ class DelayedTable(Delayed):
         self._handle, self._label, self._nout = made._handle, made._label, made._nout
 
     def __getattr__(self, name: str) -> Any:
-        found = super().__getattr__(name)
-        return functools.partial(written, found) if name in WRITERS else found
+        return super().__getattr__(name) if name.startswith("_") or name == "dask" else attribute_of(self, name)
+
+    def __len__(self) -> int:
+        return len(self.compute())
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(delayed(list)(self).compute())
+
+    def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
+        return np.array(self.compute(), dtype)
+
+    def __array_ufunc__(self, ufunc: np.ufunc, method: str, *inputs: Any, **kwargs: Any) -> Any:
+        return NotImplemented if "out" in kwargs else as_table(delayed(getattr(ufunc, method))(*inputs, **kwargs))
+
+    def _kept(self, frame: Any) -> DelayedTable:
+        return DelayedTable(super()._kept(frame))
+
+
+class TableAttribute(DelayedAttribute, DelayedTable):
+    """A column, an accessor or a method of a DelayedTable."""
+
+    __slots__ = ()
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        if kwargs.get("inplace") is True or self._attribute in ("insert", "update"):
+            raise TypeError(f"{self._attribute}() cannot change a delayed object in place: call compute() first")
+        if self._attribute in OUTPUTS or type(self._owner) is TableAttribute and self._owner._attribute == "plot":
+            return self._output(*args, **kwargs)
+        return as_table(super().__call__(*args, **kwargs))
+
+    def _output(self, /, *args: Any, compute: bool = True, single_file: bool = True, compute_kwargs: Any = None,
+                **kwargs: Any) -> Any:
+        """Calls the method now, and in this process, which has the caller's open files. The result can still be computed.
+        pandas always writes a single file."""
+        if not compute:
+            return super().__call__(*args, **kwargs)
+        table, path = self._owner, self._attribute
+        while type(table) is TableAttribute:
+            table, path = table._owner, f"{table._attribute}.{path}"
+        table, args, kwargs = _collections.compute(table, args, kwargs, **compute_kwargs or {})
+        return delayed(operator.attrgetter(path)(table)(*args, **kwargs))
+
+
+@_replay.recorded
+def as_table(made: Delayed) -> DelayedTable:
+    return DelayedTable(made)
+
+
+@_replay.recorded
+def attribute_of(owner: Any, name: str) -> TableAttribute:
+    return TableAttribute(owner, name)
+
+
+def table_operator(method: Callable) -> Callable:
+    return lambda *operands: as_table(method(*operands))
+
+
+for _name in OPERATORS:
+    setattr(DelayedTable, f"__{_name}__", table_operator(getattr(Delayed, f"__{_name}__")))
 
 
 class Mixed(DelayedTable):
     """A DataFrame or Series of pandas that has not been computed yet. As of any delayed object, its methods and items are delayed
-    objects, too. It shows its columns, and has a length."""
+    objects, too. It shows its columns."""
 
     __slots__ = ("_like",)
     npartitions, divisions = 1, (None, None)
@@ -43,9 +100,6 @@ class Mixed(DelayedTable):
         """`like` is an example with the same columns."""
         super().__init__(made)
         self._like = like
-
-    def __len__(self) -> int:
-        return len(self.compute())
 
     def _names(self) -> list[Any]:
         return list(self._like.columns) if isinstance(self._like, pd.DataFrame) else [self._like.name]
