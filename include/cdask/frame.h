@@ -467,7 +467,11 @@ typedef struct dk_compute_options {
     dk_get get;
     dk_get_options run; /* workers, callbacks, profile, cancel */
     dk_error *error;    /* filled on failure; may be NULL */
-    uint64_t reserved[16];
+    /* In dk_compute(), dk_compute_many(), dk_compute_values() and dk_persist(): writes are
+     * committed only after all tasks that need no commit have succeeded. If one of these fails,
+     * the computation can therefore be repeated. */
+    bool commits_last;
+    uint64_t reserved[15];
 } dk_compute_options;
 
 /* Computes `frame` into one table; a scalar becomes a table of one row. `options` may be NULL.

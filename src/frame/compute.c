@@ -83,6 +83,7 @@ static dk_status run(const dk_frame *frames, size_t nframes, struct wanted_rows 
     dk_get get = NULL;
     DK_TRY(job_get(frames[0].dk, options, &get));
     wanted.run = options ? &options->run : NULL;
+    wanted.commits_last = options && options->commits_last;
     DK_TRY(computation_gather((struct computation){frames, nframes, wanted, get}, values, err));
     return annotate(frames, nframes, values, err);
 }

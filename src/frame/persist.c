@@ -6,6 +6,7 @@
 #include "frame/delayed.h"
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/pieces.h"
+#include "frame/plan/commit_gate.h"
 #include "frame/plan/job.h"
 #include "frame/plan/variation.h"
 #include "frame/exec/origin.h"
@@ -118,6 +119,8 @@ static dk_status compute(struct persisting *persisting)
         job_init(&job, persisting->frames, persisting->nframes, wanted, get, persisting->err);
     for (size_t i = 0; i < persisting->nframes && status == DK_OK; i++)
         status = wish_for(persisting, &job, i);
+    if (status == DK_OK && persisting->options && persisting->options->commits_last)
+        status = commit_gate_add(job.graph, &persisting->keys, persisting->err);
     if (status == DK_OK)
         status = run(persisting, get, job.graph);
     job_deinit(&job);

@@ -7,6 +7,7 @@
 #include "frame/exec/file.h"
 #include "frame/exec/group_tasks.h"
 #include "frame/exec/join_build.h"
+#include "frame/plan/commit_gate.h"
 #include "frame/plan/lower.h"
 #include "frame/exec/pass_chunks.h"
 #include "frame/exec/pass_parts.h"
@@ -241,6 +242,12 @@ static dk_status value(dk_task *task, const dk_value *args, size_t nargs, dk_val
     return DK_OK;
 }
 
+static dk_status value_after(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                             dk_error *err)
+{
+    return nargs ? value(task, args, 1, result, err) : task_wrong_arguments(AFTER_TASK, err);
+}
+
 /* frame.list(values...) -> the list of them */
 static dk_status make_list(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err)
@@ -264,6 +271,7 @@ dk_status frame_register(dk_context *dk, dk_error *err)
     DK_TRY(dk_register_type(dk, &file_object, err));
     DK_TRY(dk_register(dk, "frame.item", take_item, NULL, err));
     DK_TRY(dk_register(dk, KEPT_VALUE, value, NULL, err));
+    DK_TRY(dk_register(dk, AFTER_TASK, value_after, NULL, err));
     DK_TRY(dk_register(dk, DELAYED_LIST, make_list, NULL, err));
     DK_TRY(write_register(dk, err));
     DK_TRY(rows_register(dk, err));

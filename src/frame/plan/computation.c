@@ -1,5 +1,6 @@
 #include "frame/plan/computation.h"
 
+#include "frame/plan/commit_gate.h"
 #include "frame/plan/gathering.h"
 #include "frame/plan/stages.h"
 
@@ -50,6 +51,8 @@ static dk_status plan_and_run(struct computation *self, dk_value *values, dk_err
     if (status == DK_OK)
         status = stages_run(&stages, graph, &gathering.keys, self->get, self->wanted.run,
                             &self->wanted.stage_mode, err);
+    if (status == DK_OK && self->wanted.commits_last)
+        status = commit_gate_add(graph, &gathering.keys, err);
     if (status == DK_OK && self->wanted.stage_mode == planned)
         status = run_graph(dk, graph, self->get, &gathering, self->wanted.run, values, err);
     dk_graph_free(graph);

@@ -14,6 +14,7 @@ struct wanted_rows {
     bool allows_pieces;        /* in place of these partitions */
     bool drops_index;          /* the tables of the frames, which are no series, have none */
     const dk_get_options *run; /* with which the graph is going to run; may be NULL */
+    bool commits_last;         /* as in dk_compute_options */
     /* As in struct plan_target: */
     enum stage_mode stage_mode;
     bool is_streamed;

@@ -295,7 +295,47 @@ static dk_status failing_processes(dk_context *dk, struct trial *trial)
     return run_bad_graph(dk, "processes");
 }
 
+static int ncommits;
+
+static dk_status commit(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                        dk_error *err)
+{
+    ncommits++;
+    return add(task, args, nargs, result, err);
+}
+
+/* Two commits, and a call of `other` at `position` among them. */
+static dk_status commit_with(dk_context *dk, const char *other, size_t position)
+{
+    const dk_compute_options options = {.scheduler = "sync", .commits_last = true};
+    dk_frame frames[3];
+    dk_value results[3];
+    for (size_t i = 0; i < 3; i++) {
+        dk_value input = dk_lazy(dk_delayed(dk, "add", NULL, 0));
+        frames[i] = dk_delayed(dk, i == position ? other : "test.commit", &input, 1);
+    }
+    DK_TRY(dk_compute_values(frames, 3, &options, results));
+    for (size_t i = 0; i < 3; i++)
+        assert_int_equal(results[i].as.integer, 2);
+    return DK_OK;
+}
+
+static dk_status committing_last(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    ncommits = 0;
+    DK_TRY(dk_register(dk, "add", add, &one, NULL));
+    DK_TRY(dk_register(dk, "refuse", refuse, NULL, NULL));
+    DK_TRY(dk_register(dk, "test.commit", commit, &one, NULL));
+    for (size_t position = 0; position < 3; position++)
+        DK_TRY(refused(commit_with(dk, "refuse", position), DK_ETASK));
+    DK_TRY(commit_with(dk, "add", 1));
+    assert_int_equal(ncommits, 2);
+    return DK_OK;
+}
+
 static const struct scenario scenarios[] = {
+    {"committing_last", committing_last},
     {"registering", registering},
     {"run_sync", run_sync},
     {"run_threads", run_threads},
