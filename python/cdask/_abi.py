@@ -528,8 +528,8 @@ dk_axis_property = c_int
 
 
 class dk_compute_options(Structure):
-    _fields_ = [("scheduler", c_char_p), ("get", dk_get), ("run", dk_get_options), ("error", error_p),
-                ("reserved", c_uint64 * 16)]
+    _fields_ = [("scheduler", c_char_p), ("get", dk_get), ("run", dk_get_options), ("error", error_p), ("commits_last", c_bool),
+                ("reserved", c_uint64 * 15)]
 
 
 compute_options_p = POINTER(dk_compute_options)
