@@ -272,30 +272,21 @@ def frame_array(lazies):
 
 def run_on(function, lazies, options, *out, discard=None):
     """Makes a function of the library compute into `out`, which has a place for each lazy object."""
-    if _replay.is_recording() and len(lazies) > 1 and any(map(_replay.commits, lazies)):
-        _replay.prepare(True, options.scheduler)
+    if _replay.is_recording() and any(map(_replay.commits, lazies)):
+        options.filled.commits_last = function is _abi.dk_compute_values or options.cluster is None  # futures fail one by one
+        if len(lazies) > 1:
+            _replay.prepare(True, options.scheduler)
     try:
         perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
     except _replay.Misfit as misfit:
-        refuse_second_commit(misfit, lazies, functools.partial(has_misfit, options))
+        refuse_second_commit(misfit, lazies, options.filled.commits_last)
         raise
 
 
-def has_misfit(failed, lazies):
-    """Whether delayed calls without results raise one, on the scheduler of a computation that has `failed`."""
-    if not (_replay.is_recording() and _replay.journal().stop()):
-        return False
-    try:
-        _results(lazies, {"scheduler": failed.scheduler, **failed.submit.wished})
-    except _replay.Misfit:
-        return True
-    return False
-
-
-def refuse_second_commit(misfit, lazies, fails=lambda lazies: False):
+def refuse_second_commit(misfit, lazies, commits_last=False):
     """Rules out a restart if a write may have been committed."""
     if (guess := _replay.guess_of(misfit)) and any(_abi.dk_frame_has_effects(one._frame) for one in lazies):
-        misfit.is_final |= not _commits.commits_wait_for(frame_array(lazies), guess.check, fails)
+        misfit.is_final |= not _commits.commits_wait_for(frame_array(lazies), guess.check, commits_last)
 
 
 def explained(frames, count, scheduler=None):
@@ -424,7 +415,7 @@ def journaled(options, expressions, has_futures, frames=()):
         return _kept_results.holding(None if options.is_streamed else False)
     journal = _replay.journal()
     journal.is_reachable &= not options.foreign_get
-    _replay.prepare(False, options.scheduler, lambda guess: not frames or _commits.runs_check(frames, guess.check))
+    _replay.prepare(False, options.scheduler, lambda checks: _commits.dropped_checks(frames, checks) if frames else ())
     if not _replay.may_repeat_effects():
         return _kept_results.holding(False)
     journal.expressions.append(expressions)

@@ -50,6 +50,7 @@ CHANGES = {
     "meta": lambda df, note: df.map_partitions(lambda part: note(part).assign(n=part.n.map({2: 2}).fillna(0.5)),
                                                meta={"id": int, "n": int}),
     "object": lambda df, note: df.assign(n=df.apply(lambda row: 5 if note(row).n > 5 else "a", axis=1, meta=("n", object))),
+    "later function": lambda df, note: df.assign(n=df.n.map_partitions(halved, meta=DATA.n)).map_partitions(note, meta=DATA[:0]),
     "groups": lambda df, note: df.assign(k=df.id % 8).groupby("k")[["id", "n"]].apply(
         lambda group: note(group).assign(n=group.n / 2 if group.n.max() > 5 else group.n), meta={"id": int, "n": int})}
 
@@ -151,14 +152,45 @@ def late(npartitions=4):
     return dd.from_pandas(DATA, npartitions).n.map_partitions(halved, meta=DATA.n)
 
 
-@pytest.mark.parametrize("scheduler", ["sync", "threads"])
-def test_a_later_function_gives_results_of_the_widened_type_only(scheduler):
-    with warnings.catch_warnings(record=True) as told:
-        warnings.simplefilter("always")
-        seen = []
-        made = late().map_partitions(lambda n: seen.append(n.dtype) or n.astype(str), meta=DATA.n.astype(str))
-        assert set(made.compute(scheduler=scheduler)) == {"1.0", "2.0", "3.5"}
-    assert (len(seen) > 4) == any("called twice" in str(one.message) for one in told)
+def changing_after(called, first, last):
+    """Two partitions. The second one comes once an event is set."""
+    def results(n):
+        return pd.Series(last if n.max() > 5 and called.wait() else first, n.index, name="n")
+    return dd.from_pandas(DATA, 2).n.map_partitions(results, meta=pd.Series([first], name="n"))
+
+
+@pytest.mark.parametrize(("first", "last"), [(2, 0.5), (2**60 + 1, 0.5), (2, "a"), ("a", 2), (True, 0.5), (0.5, "a"),
+                                             (pd.Timestamp("2020-01-01 12:00"), "a")], ids=str)
+def test_a_later_function_keeps_its_results_for_the_earlier_type(first, last):
+    called, seen = threading.Event(), []
+    made = changing_after(called, first, last).map_partitions(lambda n: seen.extend(n.index) or called.set() or n.map(str),
+                                                              meta=DATA.n.astype(str))
+    with pytest.warns(UserWarning, match="keeps its results"):
+        assert made.compute(num_workers=2).tolist() == [str(first)] * 80 + [str(last)] * 80
+    assert sorted(seen) == list(DATA.index)
+
+
+def test_a_later_function_is_called_again_for_other_values():
+    called = threading.Event()
+    made = changing_after(called, 2, 0.5).astype(str).map_partitions(lambda n: called.set() or n, meta=DATA.n.astype(str))
+    with pytest.warns(UserWarning, match="called again"):
+        assert set(made.compute(num_workers=2)) == {"2.0", "0.5"}
+
+
+def test_first_rows_that_are_missing_cost_no_second_call(tmp_path):
+    df = dd.from_pandas(DATA, 4)
+    df["n"] = df.apply(lambda row: None if noting(tmp_path / "first")(row).id < 1120 else 0.5, axis=1, meta=object)
+    with cdask.config.set(scheduler="sync"):
+        assert df.map_partitions(noting(tmp_path / "next"), meta={"id": int, "n": float}).head(160, npartitions=4).n.sum() == 20
+    assert noted(tmp_path / "first") == noted(tmp_path / "next") == IDS
+
+
+@pytest.mark.parametrize("pair", [(pd.Series([1]), pd.Series([2], dtype="Int64")),
+                                  (pd.Series([datetime.date(2020, 1, 1)]), pd.Series([pd.Timestamp("2020-01-01 12:00")]))])
+def test_an_open_type_does_not_depend_on_the_first_result(pair):
+    for parts in (pair, pair[::-1]):
+        made = dd.from_map(parts.__getitem__, [0, 1], meta=(None, object))
+        pd.testing.assert_series_equal(made.compute(scheduler="sync"), pd.concat(parts))
 
 
 @pytest.mark.parametrize("order", [[0, 1, 2, 3], [3, 2, 1, 0]])
@@ -283,6 +315,14 @@ def test_a_long_chain():
     assert df.n.sum().compute() == DATA.n.sum()
 
 
+def test_a_chain_that_is_too_deep_is_refused_without_a_call(tmp_path):
+    df = dd.from_pandas(DATA, 1).map_partitions(noting(tmp_path / "calls"), meta={"id": int, "n": object}).id
+    with pytest.raises(NotImplementedError, match="persist"):
+        for _ in range(3000):
+            df = df + 1
+    assert not noted(tmp_path / "calls")
+
+
 def test_a_translated_function_sees_each_change_of_its_containers():
     rates = {2: [0]}
     rated = dd.from_pandas(DATA, 3).n.apply(lambda n: rates[2][0] if n in rates else 0, meta=("n", int))
@@ -300,11 +340,22 @@ def test_a_write_and_a_sum_that_each_compute_a_translated_function(tmp_path):
     assert pd.read_parquet(tmp_path / "out").n.sum() == 3.5 and noted(tmp_path / "calls") == IDS
 
 
-def test_an_append_that_may_have_been_committed_is_not_repeated(tmp_path):
-    df = CHANGES["rows"](dd.from_pandas(DATA, 4), noting(tmp_path / "calls"))
-    with pytest.raises(TypeError, match="meta="):
-        cdask.compute(df.partitions[0].to_csv(tmp_path / "*.csv", mode="a", compute=False), df.n.sum())
-    assert sum(len(pd.read_csv(path)) for path in tmp_path.glob("*.csv")) in (0, 40)
+@pytest.mark.parametrize(("scheduler", "verb"), [
+    ("sync", "compute"), ("threads", "compute"), ("threads", "persist"), ("processes", "compute"), ("dask", "compute"),
+    pytest.param("cluster", "compute", marks=pytest.mark.slow)])
+def test_appends_that_do_not_need_the_late_partition_are_committed_once(scheduler, verb, tmp_path):
+    with using(scheduler):
+        df, other = CHANGES["rows"](dd.from_pandas(DATA, 4), noting(tmp_path / "calls")), dd.from_pandas(DATA, 2)
+        made = getattr(cdask, verb)(other.to_csv(tmp_path / "*.csv", mode="a", compute=False), df.n.sum(),
+                                    other.to_parquet(tmp_path / "out", append=True, write_index=False, compute=False))
+        assert cdask.compute(made[1]) == (159.5,) and noted(tmp_path / "calls") == IDS
+    assert sum(len(pd.read_csv(path)) for path in tmp_path.glob("*.csv")) == len(pd.read_parquet(tmp_path / "out")) == len(DATA)
+
+
+def test_an_append_of_an_early_partition_is_committed_once(tmp_path):
+    df = CHANGES["rows"](dd.from_pandas(DATA, 4), lambda rows: rows)
+    assert cdask.compute(df.partitions[0].to_csv(tmp_path / "*.csv", mode="a", compute=False), df.n.sum())[1] == 159.5
+    assert len(pd.read_csv(tmp_path / "0.csv")) == 40
 
 
 def test_numbers_that_meta_calls_objects(tmp_path):

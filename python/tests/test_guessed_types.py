@@ -194,10 +194,9 @@ def test_effects_are_not_repeated(tmp_path):
     for effect in (lazy().to_parquet(tmp_path / "p", write_index=False, append=True, compute=False),
                    lazy().to_csv(tmp_path / "c.csv", single_file=True, mode="a", compute=False),
                    lazy().to_csv(tmp_path / "c*.csv", mode="a", compute=False)):
-        with pytest.raises(TypeError, match="pass meta="):
-            cdask.compute(effect, misfitting().c.sum())
+        assert cdask.compute(effect, misfitting().c.sum())[1] == 299.5
     assert cdask.compute(cdask.delayed(seen.append)(1), misfitting().c.sum()) == (None, 299.5)
-    assert seen == [1] and len(pd.read_parquet(tmp_path / "p")) in (300, 600)
+    assert seen == [1] and len(pd.read_parquet(tmp_path / "p")) == 600 and len(pd.read_csv(tmp_path / "c.csv")) == 300
 
 
 def test_an_append_that_starts_again_writes_each_row_once(tmp_path):

@@ -1,86 +1,81 @@
-"""Finds out whether a computation that has failed may have committed a write, which a restart would repeat."""
+"""Finds the checks of guesses in a task graph, and whether a write may have been committed before one of them failed."""
 from __future__ import annotations
 
 import ctypes
 import functools
 import operator
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Collection, Iterator
+from typing import Any, NamedTuple
 
-from .. import _abi, _context, _tasks
+from .. import _abi
 from .._binding import _errors
 from .._binding._kept_futures import KEPT
-from .._binding._lifetime import Lazy
-from .._conversion import _native_value, _values
+from .._conversion import _native_value
+
+Check = int | bytes  # as in Guess
 
 
-def has_check(value: Any, check: int | bytes) -> bool:
-    """Whether an argument of a task is the Call with this id(), or a plan with this packed call."""
+class Task(NamedTuple):
+    id: int
+    inputs: list[int]
+    checks: set[Check]
+    commits: bool
+    is_future: bool  # which may have failed with any Misfit
+
+
+def checks_in(value: Any, checks: Collection[Check]) -> list[Check]:
+    """An argument of a task may be the Call with one of these id(), or a plan with some of these packed calls."""
     if value.kind in (_abi.DK_KIND_TASK, _abi.DK_KIND_TABLE):
-        return False
+        return []
     thing = _native_value.object_of(value)
-    if isinstance(check, int):
-        return id(thing) == check
-    if value.kind == _abi.DK_KIND_OBJECT and type(thing) is _native_value.NativeValue:
+    if id(thing) in checks:
+        return [id(thing)]
+    packed = [one for one in checks if isinstance(one, bytes)]
+    if packed and value.kind == _abi.DK_KIND_OBJECT and type(thing) is _native_value.NativeValue:
         thing = b"".join(thing.parts())
-    return isinstance(thing, bytes) and check in thing
+    return [one for one in packed if isinstance(thing, bytes) and one in thing]
 
 
-def runs_check(frames: Any, check: int | bytes) -> bool:
-    """Whether computing the frames makes the call of Guess.check, which projection pushdown may drop."""
-    graph, keys, count = _abi.graph_p(), (_abi.dk_task_id * len(frames))(), ctypes.c_size_t()
-    _errors.call(_abi.dk_frame_graph, frames, len(frames), ctypes.byref(graph), keys)
-    try:
-        return any(has_check(one, check) for task in range(_abi.dk_graph_ntasks(graph))
-                   for one in _abi.dk_graph_arguments(graph, _abi.dk_task_id(task), ctypes.byref(count))[:count.value])
-    finally:
-        _abi.dk_graph_free(graph)
-
-
-class Discarding(_tasks.Call):
-    """A call that waits for its arguments, and converts none."""
-
-    __slots__ = ()
-    conversions = id, _values.value_of
-
-
-def delayed(function: bytes, *arguments: Any) -> Lazy:
-    values = [_abi.dk_lazy(one._frame) if isinstance(one, Lazy) else _abi.dk_value_ref(one) for one in arguments]
-    return Lazy(_abi.dk_delayed(_context.current(), function, (_abi.dk_value * len(values))(*values), len(values)))
-
-
-def without_results(graph: Any, arguments: dict[int, list[Any]], wanted: list[int]) -> list[Lazy]:
-    """Delayed calls that run the `wanted` tasks. `arguments` has those of all tasks, in their order."""
-    made: dict[int, Lazy] = {}
-    for task, values in arguments.items():
-        made[task] = delayed(_abi.dk_graph_function(graph, _abi.dk_task_id(task)),
-                             *(made[one.as_.task] if one.kind == _abi.DK_KIND_TASK else one for one in values))
-    call = _native_value.NativeValue(_values.object_value(Discarding(int, ())))
-    return [delayed(b"python", call.value, made[task]) for task in wanted]
-
-
-def commits_wait_for(frames: Any, check: int | bytes, fails: Callable[[list[Lazy]], bool]) -> bool:
-    """Whether each commit needs a task that raises the Misfit of Guess.check. If it needs only some of the tasks that can,
-    fails() tries these."""
+def tasks_of(frames: Any, checks: Collection[Check]) -> Iterator[Task]:
+    """Each comes after its inputs."""
     graph, keys, count = _abi.graph_p(), (_abi.dk_task_id * len(frames))(), ctypes.c_size_t()
     _errors.call(_abi.dk_frame_graph, frames, len(frames), ctypes.byref(graph), keys)
     try:
         order = (_abi.dk_task_id * _abi.dk_graph_ntasks(graph))()
         _errors.call(_abi.dk_graph_order, graph, keys, len(keys), order, ctypes.byref(count))
-        tasks = order[:count.value]
-        arguments = {task.id: _abi.dk_graph_arguments(graph, task, ctypes.byref(count))[:count.value] for task in tasks}
-        checks: list[int] = []
-        behind: dict[int, int] = {}  # of each task, a bit for each check that it needs
-        of_commits = []
-        for task, values in arguments.items():
-            needed = functools.reduce(operator.or_, (behind[one.as_.task] for one in values if one.kind == _abi.DK_KIND_TASK), 0)
-            if _abi.dk_graph_has_effects(graph, _abi.dk_task_id(task)):
-                of_commits.append([one for i, one in enumerate(checks) if needed >> i & 1])
-            if _abi.dk_graph_function(graph, _abi.dk_task_id(task)) == KEPT or any(has_check(one, check) for one in values):
-                needed |= 1 << len(checks)
-                checks.append(task)
-            behind[task] = needed
-        # Earlier commits come first, so a task after one is tried only if that commit cannot be reached.
-        return all(some and (some == checks or fails(without_results(graph, arguments, some))) for some in of_commits)
+        for task in order[:count.value]:
+            values = _abi.dk_graph_arguments(graph, task, ctypes.byref(count))[:count.value]
+            yield Task(task.id, [one.as_.task for one in values if one.kind == _abi.DK_KIND_TASK],
+                       {check for one in values for check in checks_in(one, checks)},
+                       _abi.dk_graph_has_effects(graph, task), _abi.dk_graph_function(graph, task) == KEPT)
     finally:
         _abi.dk_graph_free(graph)
+
+
+def dropped_checks(frames: Any, checks: set[Check]) -> set[Check]:
+    """Those that computing the frames does not run, because of projection pushdown."""
+    left = set(checks)
+    for task in tasks_of(frames, left):
+        left -= task.checks
+        if not left:
+            break
+    return left
+
+
+def commits_wait_for(frames: Any, check: Check, commits_last: bool) -> bool:
+    """Whether each commit waits for all tasks that run the check. `commits_last` is the option of their computation."""
+    needed: dict[int, int] = {}  # of each task, a bit for each of those tasks that it needs
+    late: set[int] = set()  # commits, and the tasks that need one
+    count, of_commits = 0, []
+    for task in tasks_of(frames, [check]):
+        needed[task.id] = functools.reduce(operator.or_, map(needed.__getitem__, task.inputs), 0)
+        if task.commits or not late.isdisjoint(task.inputs):
+            if task.checks:
+                return False
+            late.add(task.id)
+        if task.commits:
+            of_commits.append(needed[task.id])
+        if task.checks or task.is_future:
+            needed[task.id] |= 1 << count
+            count += 1
+    return all(count and (commits_last or one.bit_count() == count) for one in of_commits)

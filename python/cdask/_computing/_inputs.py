@@ -1,6 +1,12 @@
-"""The inputs of a call whose result is kept (_kept_results.py). A function can tell 1 from 1.0, so their types count, too."""
+"""The inputs of a call whose result is kept (_kept_results.py).
+
+Inputs are the same if only a widening lies between them. Dask passes each partition in its own type, so the result for the
+narrower one is Dask's result.
+"""
 from __future__ import annotations
 
+import datetime
+import sys
 import zlib
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -14,6 +20,7 @@ from .._support._pandas_versions import IS_PANDAS_2
 from . import _kept_results
 
 ROWS = (pd.DataFrame, pd.Series)
+VALUES = (str, int, float, np.number, np.bool_, datetime.date, datetime.timedelta)  # whose class or unit a widening may change
 
 
 def copied(thing: Any) -> Any:
@@ -33,18 +40,32 @@ def columns_in(rows: Any) -> list[Any]:
 
 
 def are_same_columns(left: Any, right: Any) -> bool:
-    if repr(left.name) != repr(right.name) or left.dtype != right.dtype:
+    if repr(left.name) != repr(right.name):
         return False
+    if left.dtype != right.dtype:
+        is_missing = np.asarray(left.isna())
+        if not np.array_equal(is_missing, right.isna()):
+            return False
+        ours, theirs = (np.asarray(one[~is_missing], None if one.dtype.kind in "iuf" else object) for one in (left, right))
+        return all(map(are_same, ours, theirs)) if object in (ours.dtype, theirs.dtype) else np.array_equal(ours, theirs)
     return all(map(are_same, left, right)) if left.dtype == object else bool(left.equals(right))
 
 
 def are_same(left: Any, right: Any) -> bool:
+    if isinstance(left, VALUES) and isinstance(right, VALUES) and left == right:
+        return True
     if type(left) is not type(right):
         return False
     if isinstance(left, ROWS):
         ours, theirs = columns_in(left), columns_in(right)
         return len(left) == len(right) and len(ours) == len(theirs) and all(map(are_same_columns, ours, theirs))
-    return left is right or type(left) in (str, int, set, frozenset) and left == right or pickled(left) == pickled(right)
+    return left is right or type(left) in (set, frozenset) and left == right or pickled(left) == pickled(right)
+
+
+def is_finite(value: Any) -> bool:
+    """Whether it is a number that a float holds."""
+    value = value.item() if isinstance(value, np.generic) and value.dtype.kind in "iuf" else value
+    return type(value) in (int, float) and abs(value) <= sys.float_info.max
 
 
 class Inputs:
@@ -55,9 +76,10 @@ class Inputs:
         return [self.received[i](copied(one)) if i in self.received else one for i, one in enumerate(self.parts)]
 
     def __hash__(self) -> int:
-        """The same in every process."""
+        """The same in every process, and after a widening."""
         [row] = Inputs([self.parts[0].iloc[:1]], self.received).restored()
-        first = [value for column in columns_in(row) for value in column if type(value) in (str, int, float)]
+        first = [str(value) if isinstance(value, str) else float(value) for column in columns_in(row) for value in column
+                 if isinstance(value, str) or is_finite(value)]
         return zlib.crc32(ascii((len(self.parts[0]), first)).encode())
 
     def __eq__(self, other: Any) -> bool:

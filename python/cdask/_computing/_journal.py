@@ -59,6 +59,7 @@ class Journal:
         self.expressions: list[Any] = []  # the id() of a delayed call is its site, and must stay taken
         self.sites: set[Any] = set()  # that had results when it was stopped
         self.keeps_all = False  # for the next computation, beyond the limit in files
+        self.has_warned = False  # of a widening, which may change values downstream even where their types stay
         self.reuses, self.is_reachable = False, True
 
     def at_end(self, function: Callable, *args: Any) -> weakref.finalize:

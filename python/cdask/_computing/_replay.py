@@ -101,6 +101,7 @@ def corrects(problem: Exception, step: Step | None, seen: set[Any]) -> bool:
     if not is_kept and not misfit.is_final:
         advise(f"{misfit.args[0]}. {REPEATS}")
     elif guess.warns and not guess.is_open if misfit.is_news is None else misfit.is_news:
+        journal().has_warned = True
         advise(misfit.args[0])
     return not misfit.is_final
 
@@ -149,6 +150,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 if not corrects(problem, step, seen):
                     raise
                 has_settled = False
+            elif isinstance(problem, NotImplementedError) and "operations deep" in str(problem):  # with any types
+                raise
             elif not (unsettled or has_settled or is_built and _running.computations != computations) and weak_guesses(step):
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
                 unsettled = () if falls_back(problem, weak) else steps_before(step)  # the call may accept the real types

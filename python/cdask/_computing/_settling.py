@@ -6,9 +6,7 @@ from typing import Any
 
 from .._binding._warnings import advise
 from ._guessing import Guess, Probe, decide
-from ._origins import (
-    has_effects,
-)
+from ._origins import has_effects
 from ._steps import (
     REPEATS,
     Step,
@@ -54,7 +52,7 @@ def awaited_guesses() -> frozenset[bytes]:
 
 
 def probes_before_calls(last: Step) -> dict[Guess, Probe]:
-    """Those that need no user's function, and decide the input of one, which a restart would have to call again."""
+    """Those that need no user's function, and decide the input of one, so that it gets all partitions in one type."""
     steps, calling = list(steps_up_to(last)), set()
     for step in steps:
         if step.sites or any(one.origin and one.origin.step in calling for one in step.inputs):
@@ -64,13 +62,15 @@ def probes_before_calls(last: Step) -> dict[Guess, Probe]:
         guess: guess.probe for step in feeding for guess in step.guesses.values() if guess.probe and not guess.correction}
 
 
-def open_before_calls(last: Step, is_used: Callable[[Guess], bool]) -> list[Step]:
+def open_before_calls(last: Step, dropped: Callable) -> list[Step]:
     """The steps whose objects have not shown their type, and go to a user's function. A partition of missing values fits any
-    guess, so it would reach that function once as strings, and again in the real type."""
+    guess, so it would reach that function as strings. dropped(checks) gives those that the computation does not run."""
     if any(step.recorder and step.recorder.takes_part for step in steps_up_to(last)):
         return []
-    return [step for step in steps_before(*(step for step in steps_up_to(last) if step.sites))
-            if any(guess.look and guess.has_open_objects and is_used(guess) for guess in step.guesses.values())]
+    steps = {guess.check: step for step in steps_before(*(step for step in steps_up_to(last) if step.sites))
+             for guess in step.guesses.values() if guess.look and guess.has_open_objects}
+    unused = dropped(set(steps)) if steps else ()
+    return [step for check, step in steps.items() if check not in unused]
 
 
 def keep_results_of_groups() -> None:
@@ -79,7 +79,7 @@ def keep_results_of_groups() -> None:
         journal().keeps_all = True
 
 
-def prepare(settles: bool = False, scheduler: Any = None, is_used: Callable[[Guess], bool] = lambda guess: True) -> None:
+def prepare(settles: bool = False, scheduler: Any = None, dropped: Callable = lambda checks: ()) -> None:
     """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
     first results have to confirm weak guesses."""
     step = _running.call
@@ -95,7 +95,7 @@ def prepare(settles: bool = False, scheduler: Any = None, is_used: Callable[[Gue
             raise Unprepared(scheduler)
         if any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step):
             raise Unprepared(scheduler, steps_before(step))
-        if journal().is_reachable and (steps := open_before_calls(step, is_used)):
+        if journal().is_reachable and (steps := open_before_calls(step, dropped)):
             raise Unprepared(scheduler, steps)
 
 

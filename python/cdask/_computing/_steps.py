@@ -38,6 +38,8 @@ from ._origins import (
 )
 
 REPEATS = "The results so far could not all be kept, so functions are now called twice for some partitions"
+WIDENED = ("a type was widened after a later function had got some partitions. It keeps its results for the earlier type, and is "
+           "called again only where the values of its input change: give the operation before it a meta= that holds all results")
 
 
 class Running(threading.local):
@@ -148,9 +150,9 @@ class Step:
         if self.futures and not journal().stop():
             advise(f"a partition of a persisted result has other types than expected. {REPEATS}")
         if not journal().sites.isdisjoint(self.sites.values()) and any(
-                types_of(old) != types_of(new.thing) for old, new in zip(before, self.inputs, strict=True)):
-            advise("the input of a function has changed its type, so the function may now be called twice for some partitions: "
-                   "give the operation before it a meta= or an input type that holds all its results")
+                journal().has_warned or types_of(old) != types_of(new.thing)
+                for old, new in zip(before, self.inputs, strict=True) if old is not new.thing):
+            advise(WIDENED)
         cancel_unfinished(self.futures)
         things = {one: snapshot(one.thing) for one in self.inputs}
         args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)

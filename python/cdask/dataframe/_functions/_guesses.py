@@ -140,6 +140,17 @@ def are_no_times(column: pd.Series, like: pd.Series) -> bool:
     return has_times and bool(column.notna().any()) and family_of(column.dropna()) != family_of_example(like)
 
 
+def loses_type(column: pd.Series, like: pd.Series) -> bool:
+    """Whether it would be converted between dates and timestamps, or from a nullable dtype. A declared type asks for that. With
+    the type of another partition, the result would depend on which of them came first."""
+    if like.dtype.kind in "biuf":
+        is_other = column.dtype != like.dtype and like.dtype == numpy_dtype(column.dtype)
+    else:
+        is_other = family_of_example(like) == "timestamp" and (
+            pd.api.types.infer_dtype(column) == "date") != (pd.api.types.infer_dtype(like) == "date")
+    return bool(is_other and column.notna().any())
+
+
 def fits_level(level: pd.Index, wanted: pd.Index, is_alone: bool) -> bool:
     """`is_alone`: the index has no other level. Row keys store categories as their values."""
     if level.dtype == wanted.dtype != OBJECT:
@@ -237,7 +248,7 @@ class Checked:
         self.unchecked = {label for label, of in types.items() if _carried.is_carried(of)}
         self.checks_index, self.has_plain_index = checks_index, has_plain_index
         self.widened = {*widened, *getattr(call.function, "widened", ())}
-        self.is_users = guess.warns
+        self.is_users, self.undeclared = guess.warns, getattr(call.function, "undeclared", ())
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))
@@ -285,7 +296,8 @@ class Checked:
         expected = zip(labels_of(self.meta), columns_of(self.meta), strict=True)
         for i, (column, (label, like)) in enumerate(zip(columns_of(made), expected, strict=True)):
             family = ANY if label in self.unchecked else family_of_example(like)
-            if label in self.unchecked and label not in self.objects and are_no_times(column, like):
+            if label in self.unchecked and label not in self.objects and are_no_times(column, like) \
+                    or label in self.undeclared and loses_type(column, like):
                 misfits[i] = column
                 continue
             if self.has_new_gaps(column, like.dtype):
