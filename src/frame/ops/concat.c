@@ -299,21 +299,37 @@ static dk_status make_input(struct concat *concat, int32_t frame, const struct d
 
 /* ---- the result ---- */
 
-/* Those on which all frames agree, but for the categories of levels. */
-static struct index_fields common_index_fields(const struct concat *concat)
+static bool have_same_type(struct level a, struct level b)
+{
+    return a.type == b.type &&
+           (type_base(a.type) == DK_CATEGORY || label_equal(a.parameters, b.parameters));
+}
+
+/* The index and each of its levels keep a name on which all frames agree. */
+static dk_status find_index_fields(struct concat *concat, struct index_fields *out)
 {
     struct index_fields fields = concat->frames[0].expression->rows->index_fields;
+    *out = INDEX_UNNAMED;
+    if (concat->options->ignore_index)
+        return DK_OK;
+    struct level *levels = arena_alloc(&concat->arena, (size_t)fields.nlevels * sizeof(*levels));
+    if (!levels)
+        return DK_ENOMEM;
+    if (fields.nlevels)
+        fields.levels = memcpy(levels, fields.levels, (size_t)fields.nlevels * sizeof(*levels));
     for (int32_t i = 1; i < concat->count; i++) {
         struct index_fields other = concat->frames[i].expression->rows->index_fields;
-        if (!index_fields_match(fields, other))
-            return INDEX_UNNAMED;
-        for (int32_t k = 0; k < fields.nlevels; k++)
-            if (fields.levels[k].type != other.levels[k].type ||
-                (type_base(other.levels[k].type) != DK_CATEGORY &&
-                 !label_equal(fields.levels[k].parameters, other.levels[k].parameters)))
-                return INDEX_UNNAMED;
+        if (!label_equal(fields.name, other.name))
+            fields.name = NULL;
+        for (int32_t k = 0; k < fields.nlevels; k++) {
+            if (!have_same_type(levels[k], other.levels[k]))
+                return DK_OK;
+            if (!label_equal(levels[k].name, other.levels[k].name))
+                levels[k].name = NULL;
+        }
     }
-    return concat->options->ignore_index ? INDEX_UNNAMED : fields;
+    *out = fields;
+    return DK_OK;
 }
 
 /* Replaces the divisions of a frame by a series that fits those of the others. */
@@ -384,12 +400,12 @@ static dk_frame concat_inputs(struct concat *concat, const struct dk_expression 
     struct rowset wanted = {
         .kind = ROWS_REGROUPED,
         .index_type = concat->index_type,
-        .index_fields = common_index_fields(concat),
         .regroup = &regroup,
     };
     for (int32_t i = 0; i < ninputs; i++)
         wanted.npartitions += inputs[i]->rows->npartitions;
-    if (find_divisions(concat, &wanted.table) != DK_OK)
+    if (find_index_fields(concat, &wanted.index_fields) != DK_OK ||
+        find_divisions(concat, &wanted.table) != DK_OK)
         return frame_nomem(concat->dk);
     const struct rowset *rows = rowset_intern(concat->dk->expressions, &wanted);
     if (!rows)
