@@ -1,12 +1,12 @@
 #include "column/types/label.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"
 #include "column/kernels/strings/words.h"
 
 enum { TUPLE = 1, SCALAR = 2, DIGEST = 4 };
+enum { DEPTH_MAX = 256 }; /* of tuples in tuples: a name from a file must not exhaust the stack */
 
 static struct word bytes_of(const char *label)
 {
@@ -92,28 +92,56 @@ bool label_reads_as(const char *a, const char *b)
     return word_equal(scalar_shown(unpadded(a)), scalar_shown(unpadded(b)));
 }
 
-/* Returns how much of `room` is used then. Its end also ends the recursion. */
-static size_t show(struct word label, char *room, size_t used)
+struct room {
+    char *at;
+    size_t nleft; /* beside the terminating zero */
+};
+
+static void put(struct room *room, struct word bytes)
 {
-    if (used >= LABEL_SHOWN_MAX)
-        return used;
-    if (!is_tuple(label)) {
-        struct word shown = scalar_shown(label);
-        snprintf(room + used, LABEL_SHOWN_MAX - used, "%.*s", (int)shown.nbytes, shown.bytes);
-        return used + shown.nbytes;
+    size_t count = bytes.nbytes < room->nleft ? bytes.nbytes : room->nleft;
+    memcpy(room->at, bytes.bytes, count);
+    room->at += count;
+    room->nleft -= count;
+    *room->at = 0;
+}
+
+static void show(struct word label, struct room *room, int depth)
+{
+    if (depth == DEPTH_MAX || !is_tuple(label)) {
+        put(room, scalar_shown(label));
+        return;
     }
     struct word parts = skip(label, 1), part;
-    for (const char *before = "("; next_part(&parts, &part); before = ", ")
-        used = show(part, room, show(bytes_of(before), room, used));
-    return show(bytes_of(")"), room, used);
+    for (const char *before = "("; next_part(&parts, &part); before = ", ") {
+        put(room, bytes_of(before));
+        show(part, room, depth + 1);
+    }
+    put(room, bytes_of(")"));
+}
+
+static bool is_string(const char *label)
+{
+    return *label != SCALAR && !label_is_tuple(label);
 }
 
 const char *label_shown(const char *label, char room[LABEL_SHOWN_MAX])
 {
-    if (!label || (*label != SCALAR && !label_is_tuple(label)))
+    if (!label || is_string(label))
         return label;
-    show(bytes_of(label), room, 0);
+    show(bytes_of(label), &(struct room){room, LABEL_SHOWN_MAX - 1}, 0);
     return room;
+}
+
+const char *label_whole(struct arena *arena, const char *label)
+{
+    if (is_string(label))
+        return label;
+    struct word bytes = bytes_of(label); /* its marks are longer than what is shown for them */
+    char *whole = arena_alloc(arena, bytes.nbytes + 1);
+    if (whole)
+        show(bytes, &(struct room){whole, bytes.nbytes}, 0);
+    return whole;
 }
 
 const char *label_with_suffix(struct arena *arena, const char *label, const char *suffix)

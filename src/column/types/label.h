@@ -19,6 +19,8 @@ bool label_reads_as(const char *a, const char *b);
  * and NULL, are returned as they are. */
 #define LABEL_SHOWN_MAX 256
 const char *label_shown(const char *label, char room[LABEL_SHOWN_MAX]);
+/* The same uncut, for files and values. `label` is not NULL. NULL: out of memory. */
+const char *label_whole(struct arena *arena, const char *label) DK_NODISCARD;
 
 /* The string of `label` and `suffix`. A tuple gets it on its first part. NULL: out of memory. */
 const char *label_with_suffix(struct arena *arena, const char *label,

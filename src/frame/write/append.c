@@ -80,8 +80,8 @@ dk_status append_check_keys(const struct dataset_file *file, const struct parque
 
 static const char *name_in_file(struct arena *arena, const char *name)
 {
-    char room[LABEL_SHOWN_MAX];
-    return arena_strdup(arena, name ? label_shown(name, room) : "0");
+    const char *whole = name ? label_whole(arena, name) : "0";
+    return whole ? arena_strdup(arena, whole) : NULL;
 }
 
 /* A level whose name is taken is stored like an unnamed one. Returns how many names are left. */

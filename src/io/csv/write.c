@@ -282,19 +282,26 @@ static dk_status add_field(struct printer *printer, struct column *column, dk_er
     return DK_OK;
 }
 
+static void put_label(struct printer *printer, const char *label)
+{
+    struct arena arena;
+    arena_init(&arena, printer->out->memory);
+    const char *name = label_whole(&arena, label);
+    if (name)
+        put_text(printer, name, strlen(name));
+    else
+        printer->out->failed = true;
+    arena_deinit(&arena);
+}
+
 static void put_header(struct printer *printer, const dk_table *table, bool with_index)
 {
-    char room[LABEL_SHOWN_MAX];
-    if (with_index) {
-        const char *name =
-            table->index_fields.name ? label_shown(table->index_fields.name, room) : "";
-        put_text(printer, name, strlen(name));
-    }
+    if (with_index)
+        put_label(printer, table->index_fields.name ? table->index_fields.name : "");
     for (int32_t i = 0; i < table->ncolumns; i++) {
-        const char *name = table->names[i] ? label_shown(table->names[i], room) : "0";
         if (i || with_index)
             put_character(printer, printer->separator);
-        put_text(printer, name, strlen(name));
+        put_label(printer, table->names[i] ? table->names[i] : "0");
     }
     put_character(printer, '\n');
 }

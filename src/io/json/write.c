@@ -287,9 +287,9 @@ static void put_value(struct printer *printer, const struct field *field, int64_
     }
 }
 
-static const char *name_of(const dk_table *rows, int32_t i, char room[LABEL_SHOWN_MAX])
+static const char *name_of(const dk_table *rows, int32_t i)
 {
-    return rows->names[i] ? label_shown(rows->names[i], room) : "0";
+    return rows->names[i] ? rows->names[i] : "0";
 }
 
 static dk_status put_rows(struct printer *printer, const dk_table *rows, dk_error *err)
@@ -301,8 +301,8 @@ static dk_status put_rows(struct printer *printer, const dk_table *rows, dk_erro
             text_append(printer->out, printer->names.data + field->name, field->nname);
             put_value(printer, field, row);
             if (printer->fault)
-                return error_set(err, DK_EINVAL, "column '%s' %s", name_of(rows, i, room),
-                                 printer->fault);
+                return error_set(err, DK_EINVAL, "column '%s' %s",
+                                 label_shown(name_of(rows, i), room), printer->fault);
         }
         text_puts(printer->out, rows->ncolumns ? "}\n" : "{}\n");
     }
@@ -313,9 +313,10 @@ static dk_status put_rows(struct printer *printer, const dk_table *rows, dk_erro
 static dk_status describe(struct printer *printer, const dk_table *rows, struct arena *arena,
                           dk_error *err)
 {
-    char room[LABEL_SHOWN_MAX];
     for (int32_t i = 0; i < rows->ncolumns; i++) {
-        const char *name = name_of(rows, i, room);
+        const char *name = label_whole(arena, name_of(rows, i));
+        if (!name)
+            return error_nomem(err);
         struct field *field = &printer->fields[i];
         field->view = rows->columns[i]->view;
         field->type = column_logical_type(rows->columns[i]);

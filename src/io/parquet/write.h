@@ -52,9 +52,8 @@ struct parquet_columns {
     int32_t count;
     bool is_data_file; /* see encoding_hints */
     struct parquet_out_column *all;
-    struct parquet_footer *old;     /* of the file that is appended to; NULL: none */
-    struct view *views;             /* theirs, whose types may be changed */
-    char (*names)[LABEL_SHOWN_MAX]; /* of columns that are no plain texts */
+    struct parquet_footer *old; /* of the file that is appended to; NULL: none */
+    struct view *views;         /* theirs, whose types may be changed */
 };
 
 /* `nullables` as of parquet_write(). There is nothing to close on failure.   Errors: DK_ENOMEM,

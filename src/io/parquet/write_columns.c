@@ -24,15 +24,16 @@ static dk_status find_columns(struct parquet_columns *columns)
     size_t count = (size_t)table->ncolumns + has_index;
     columns->count = (int32_t)count;
     columns->all = memory_calloc(columns->memory, count * sizeof(*columns->all));
-    columns->names = memory_alloc(columns->memory, count * sizeof(*columns->names));
     columns->views = memory_alloc(columns->memory, count * sizeof(*columns->views));
-    if (!columns->all || !columns->names || !columns->views)
+    if (!columns->all || !columns->views)
         return DK_ENOMEM;
     for (size_t i = 0; i < count; i++) {
         bool is_index = i == (size_t)table->ncolumns;
         const char *name = is_index ? table->index_fields.name : table->names[i];
         const struct column *column = is_index ? table->index : table->columns[i];
-        name = name ? label_shown(name, columns->names[i]) : (is_index ? "__index_level_0__" : "0");
+        name = name ? label_whole(&columns->arena, name) : (is_index ? "__index_level_0__" : "0");
+        if (!name)
+            return DK_ENOMEM;
         columns->views[i] = column->view;
         columns->all[i] = (struct parquet_out_column){.name = name, .values = &columns->views[i]};
         columns->all[i].logical = column->annotation ? column_logical_type(column) : 0;
@@ -143,7 +144,6 @@ void parquet_columns_close(struct parquet_columns *columns)
         column_unref(columns->all[i].converted);
     memory_free(columns->memory, columns->all, count * sizeof(*columns->all));
     memory_free(columns->memory, columns->views, count * sizeof(*columns->views));
-    memory_free(columns->memory, columns->names, count * sizeof(*columns->names));
     dk_table_unref(columns->table);
     parquet_footer_free(columns->old);
     arena_deinit(&columns->arena);

@@ -1,4 +1,5 @@
 /* Labels that are no strings, and the encoding of the fields of an index. */
+#include <stdio.h>
 #include <string.h>
 
 #include "column/types/index_codec.h"
@@ -54,10 +55,34 @@ static void test_encodings(void **state)
     fail_each_allocation(round_trips);
 }
 
+static dk_status shows_whole(struct memory *memory)
+{
+    char label[400], wanted[400], room[LABEL_SHOWN_MAX];
+    snprintf(label, sizeof(label), "\001k300:%0300dk1:x", 7);
+    snprintf(wanted, sizeof(wanted), "(%0300d, x)", 7);
+    assert_int_equal(strlen(label_shown(label, room)), LABEL_SHOWN_MAX - 1);
+    struct arena arena;
+    arena_init(&arena, memory);
+    const char *whole = label_whole(&arena, label);
+    dk_status status = whole ? DK_OK : DK_ENOMEM;
+    if (whole)
+        assert_string_equal(whole, wanted);
+    arena_deinit(&arena);
+    return status;
+}
+
+/* Proves that a long label is cut only for messages. */
+static void test_whole(void **state)
+{
+    (void)state;
+    fail_each_allocation(shows_whole);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_shown),
+        cmocka_unit_test(test_whole),
         cmocka_unit_test(test_encodings),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

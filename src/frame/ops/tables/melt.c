@@ -15,10 +15,13 @@ struct melting {
 static dk_frame melt_column(size_t i, const void *self)
 {
     const struct melting *melting = self;
-    char room[LABEL_SHOWN_MAX];
-    const char *name = label_shown(melting->values.expression->names[i], room);
-    dk_frame named =
-        unheld(dk_assign(melting->ids, melting->var_name, text_literal(melting->ids.dk, name)));
+    dk_context *dk = melting->ids.dk;
+    struct arena arena;
+    arena_init(&arena, dk->memory);
+    const char *name = label_whole(&arena, melting->values.expression->names[i]);
+    dk_frame literal = name ? text_literal(dk, name) : frame_nomem(dk);
+    arena_deinit(&arena);
+    dk_frame named = unheld(dk_assign(melting->ids, melting->var_name, literal));
     return unheld(dk_assign(named, melting->value_name, series_at(melting->values, (int32_t)i)));
 }
 
