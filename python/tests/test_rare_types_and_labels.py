@@ -49,7 +49,7 @@ def test_categories_in_files_that_pyarrow_encodes(tmp_path, categories, index):
 
 @pytest.mark.parametrize("options", [{"include": "interval"}, {"exclude": [int, pd.IntervalDtype("int64", "right")]}])
 def test_selecting_intervals_by_dtype_warns(options):
-    rows = dd.from_pandas(pd.DataFrame({"span": pd.interval_range(0, 2)}), npartitions=1)
+    rows = dd.from_pandas(pd.DataFrame({"span": pd.interval_range(0, 2)}, dtype=object), npartitions=1)
     with pytest.warns(UserWarning, match="intervals have the dtype object"):
         rows.select_dtypes(**options)
 

@@ -1,4 +1,7 @@
-"""Other libraries' extension arrays. Their values are stored as Python objects (_objects.py)."""
+"""Arrays that the library has no type for: intervals, complex numbers and other libraries' extension arrays.
+
+Their values are stored as Python objects (_objects.py).
+"""
 from __future__ import annotations
 
 import base64
@@ -13,8 +16,8 @@ from pandas.core.dtypes.dtypes import BaseMaskedDtype, NumpyEADtype
 
 from .._serializing import _pickling
 
-OF_PANDAS = (pd.CategoricalDtype, pd.DatetimeTZDtype, pd.PeriodDtype, pd.IntervalDtype, pd.SparseDtype, pd.StringDtype,
-             pd.ArrowDtype, BaseMaskedDtype, NumpyEADtype)
+OF_PANDAS = (pd.CategoricalDtype, pd.DatetimeTZDtype, pd.PeriodDtype, pd.SparseDtype, pd.StringDtype, pd.ArrowDtype,
+             BaseMaskedDtype, NumpyEADtype)
 
 
 @functools.cache
@@ -47,6 +50,8 @@ class Extension:
         empty = unpickled(self.pickled)
         if is_missing.all():
             return self.missing(len(objects)).array
+        if isinstance(empty.dtype, (pd.IntervalDtype, NumpyEADtype)):
+            return exactly(pd.Series(np.where(is_missing, np.nan, objects), dtype=object), self.dtype).array
         values = type(empty)._from_sequence(list(objects[~is_missing]), dtype=empty.dtype)
         if self != self.of_array(values):
             with contextlib.suppress(NotImplementedError, TypeError):  # an array need not be mutable
@@ -56,5 +61,16 @@ class Extension:
         return values.take(np.where(is_missing, -1, np.cumsum(~is_missing) - 1), allow_fill=True)
 
 
+def exactly(objects: pd.Series, dtype: Any) -> pd.Series:
+    """As `dtype`, unless that changes a value. A function may return other intervals or numbers than it did for an example."""
+    with contextlib.suppress(TypeError, ValueError):
+        made = objects.astype(dtype)
+        if made.dropna().tolist() == objects.dropna().tolist():
+            return made
+    return objects.infer_objects()
+
+
 def is_extension(dtype: Any) -> bool:
+    if isinstance(dtype, np.dtype):
+        return dtype.kind == "c"
     return isinstance(dtype, (Extension, pd.api.extensions.ExtensionDtype)) and not isinstance(dtype, OF_PANDAS)

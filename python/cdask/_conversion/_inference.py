@@ -29,6 +29,8 @@ def type_of_objects(values: pd.Series | pd.Index) -> Any:
         except (pa.ArrowInvalid, TypeError):  # more digits than there is room for, or an infinity
             return _carried.OBJECTS
         return _logical.decimals(_logical.MOST_DIGITS, found.scale) if _logical.is_arrow_decimal(found) else _carried.OBJECTS
+    if inferred == "integer" and any(type(one) is int and not -2**63 <= one < 2**63 for one in values):
+        return _carried.OBJECTS
     if inferred == "bytes":
         return _logical.BINARY
     if inferred == "time" and all(map(_carried.is_time, values.dropna())):
@@ -43,8 +45,6 @@ def type_of(values: pd.Series | pd.Index) -> Any:
         return type_of_objects(values)
     if is_extension(dtype):
         return Extension.of_array(values.array)
-    if isinstance(dtype, pd.IntervalDtype):
-        return _carried.OBJECTS
     if (backed := _logical.backed(dtype)) is not None and not _logical.is_wide(backed):
         return backed
     if (wide := _logical.wide_type_of(values)) is not None:

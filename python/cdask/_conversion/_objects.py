@@ -98,6 +98,7 @@ KEYS: list[tuple[Any, Callable[[Any], str]]] = [
     ((np.integer, np.bool_), lambda number: number_key(int(number))),
     ((np.float16, np.float32, float), lambda number: number_key(float(number))),
     ((int, Decimal, Fraction), number_key),
+    ((complex, np.complex64), lambda number: f"m{float_key(number.real)}{float_key(number.imag)}"),
     (bytes, lambda data: "x" + data.decode("latin-1").translate(ESCAPES) + END),
     (tuple, tuple_key),
     (datetime.datetime, timestamp_key),

@@ -35,7 +35,7 @@ def example(dtype, index=None):
         dtype = pd.CategoricalDtype(dtype.categories if lists_categories(dtype) else MADE_UP, dtype.ordered)
         return pd.Series(pd.Categorical.from_codes([0 if len(dtype.categories) else -1] * 2, dtype=dtype), index)
     if is_extension(dtype):
-        return Extension.of(dtype).missing(2).set_axis(range(2) if index is None else index)
+        return example_of_extension(Extension.of(dtype)).set_axis(range(2) if index is None else index)
     if _logical.is_bytes(dtype):
         return _logical.restored(pd.Series([b"a" * 16, b"b" * 16], index), dtype)
     if _logical.is_wide(dtype):
@@ -54,6 +54,14 @@ def example(dtype, index=None):
     if isinstance(dtype, pd.DatetimeTZDtype):
         return pd.Series(EXAMPLES["M"].tz_localize("UTC"), index).astype(dtype)
     return pd.Series(EXAMPLES.get(dtype.kind, ["foo", "foo"]), index).astype(dtype)
+
+
+def example_of_extension(of):
+    """Only missing values can be made up for any array. They would turn intervals of integers into those of floats."""
+    if isinstance(of.dtype, pd.IntervalDtype):
+        ends = example(of.dtype.subtype)
+        return pd.Series(pd.arrays.IntervalArray.from_arrays(ends, ends, dtype=of.dtype))
+    return of.missing(2)
 
 
 def example_level(level):

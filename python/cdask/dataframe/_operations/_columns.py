@@ -8,7 +8,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._binding._warnings import advise
-from ..._conversion import _axes, _carried, _labels
+from ..._conversion import _axes, _carried, _dtypes, _labels
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
 from .._calls._arguments import refuse
 from .._calls._same_rows import columns_of, side_by_side
@@ -222,13 +222,13 @@ class Columns(Collection):
         include, exclude = (list(one) if pd.api.types.is_iterator(one) else one for one in (include, exclude))
         names = rows._names()
         if (names_intervals(include) or names_intervals(exclude)) and any(map(_carried.is_any, rows._types())):
-            advise("select_dtypes: columns of intervals have the dtype object, so an interval dtype matches none. "
+            advise("select_dtypes: in files, intervals have the dtype object, so an interval dtype matches none. "
                    "Select or drop them by name")
         example = rows._example().set_axis(range(len(names)), axis=1)
-        if names_arrow_type(include) or names_arrow_type(exclude):  # which `dtypes` does not show
-            for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):
-                if dtype is not None:
-                    example.isetitem(i, pd.array([None] * len(example), dtype))
+        wants_arrow = names_arrow_type(include) or names_arrow_type(exclude)
+        for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):  # which `dtypes` does not show
+            if dtype is not None and (wants_arrow or _dtypes.is_arrow_date(dtype)):
+                example.isetitem(i, pd.array([None] * len(example), dtype))
         return rows[[names[i] for i in example.select_dtypes(with_own_strings(include), with_own_strings(exclude))]]
 
     def filter(self, items: Any = None, like: str | None = None, regex: str | None = None, axis: Any = None) -> Any:

@@ -32,7 +32,7 @@ from ._ordered import as_ranks, extreme
 from ._reduced import one_row, reduced, reduced_by_pandas
 from .._support._earlier_calls import OF_REDUCTION, OF_SERIES_NUNIQUE, OF_SPREAD, with_earlier_calls
 
-NUMBERS = "biuf"  # kinds of columns that numeric_only=True means
+NUMBERS = "biuf"  # kinds of columns that the library computes with
 PASSED = {"out": (None,), "dtype": (None,)}  # by np.sum(series)
 
 
@@ -50,7 +50,7 @@ def numbers_of(rows: Any, numeric_only: bool | None) -> Any:
     """The columns that have numbers, if only those are wanted."""
     if not numeric_only or not hasattr(rows, "columns"):
         return rows
-    return rows[[name for name, of in zip(rows._names(), rows._types()) if of.kind in NUMBERS]]
+    return rows[[name for name, of in zip(rows._names(), rows._types()) if of.kind in NUMBERS + "c"]]
 
 
 def along(rows: Any, axis: Any, numeric_only: bool | None) -> Any:
@@ -81,7 +81,7 @@ def of_one_type(rows: Any) -> Any:
     """Numbers of which some columns can be <NA> and others cannot get the type that has them all. pandas would make Python objects
     of each row, and then the types of a partition depend on what is missing there."""
     types = rows._types()
-    if len(set(types)) < 2 or not any(map(is_nullable, types)) or any(of.kind not in NUMBERS + "b" for of in types):
+    if len(set(types)) < 2 or not any(map(is_nullable, types)) or any(of.kind not in NUMBERS for of in types):
         return rows
     common = np.result_type(*(getattr(of, "numpy_dtype", of) for of in types))
     return rows.astype(common.name.capitalize() if common.kind == "f" else type_with_na(common))
@@ -144,9 +144,11 @@ def or_of_objects(name: str, method: Callable) -> Callable:
     def either(self: Any, *args: Any, **kwargs: Any) -> Any:
         if any(map(_carried.is_objects, self._types())):
             given = inspect.signature(method).bind(self, *args, **kwargs).arguments
+            rows = numbers_of(self, given.get("numeric_only"))
+            is_wanted = not given.get("numeric_only") or any(of.kind == "c" for of in rows._types())
             options = {key: given[key] for key in ("skipna", "min_count", "ddof", "dropna") if key in given}
-            if given.get("axis", 0) in (0, "index") and not given.get("numeric_only"):
-                return of_objects(name, self, **options)
+            if given.get("axis", 0) in (0, "index") and is_wanted:
+                return of_objects(name, rows, **options)
         return method(self, *args, **kwargs)
     return either
 
