@@ -1,9 +1,10 @@
 """Calls of pandas' methods as functions of the library, where it has them."""
 from __future__ import annotations
 
+import ctypes
 import functools
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 import numpy as np
@@ -62,6 +63,11 @@ def made_of(name: str, rows: Any, operands: list[Any]) -> Any:
     """The result of the function `name`.   Errors: those of the library."""
     frames = (_abi.dk_frame * (len(operands) + 1))(rows._frame, *(other._frame for other in operands))
     return type(rows)(_abi.dk_call(name.encode(), frames, len(frames)))
+
+
+def native_concat(frames: Sequence[Any], side_by_side: bool = False, is_inner: bool = False, ignore_index: bool = False) -> Any:
+    handles = (_abi.dk_frame * len(frames))(*(one._frame for one in frames))
+    return _abi.dk_concat(handles, len(frames), ctypes.byref(_abi.dk_concat_options(side_by_side, is_inner, ignore_index)))
 
 
 def joined_key(keys: list[Any]) -> Any:

@@ -10,6 +10,7 @@ import pandas as pd
 from ... import _tasks
 from .._calls._arguments import refuse_lazy
 from .._support._typed import Typed, type_with_na, with_columns
+from .._types._integers import numpy_dtype
 
 
 class Fitted(Typed):
@@ -65,10 +66,6 @@ def is_numeric(dtype: Any) -> bool:
 def are_convertible(found: Any, wanted: Any) -> bool:
     """Whether both are numbers, or both bools: True is printed and written differently from 1."""
     return is_numeric(found) and is_numeric(wanted) and (found.kind == "b") == (wanted.kind == "b")
-
-
-def numpy_dtype(dtype: Any) -> np.dtype:
-    return getattr(dtype, "numpy_dtype", dtype)
 
 
 def fitted(column: pd.Series, wanted: Any) -> pd.Series:

@@ -11,7 +11,7 @@ from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import indexed_by, levels_of
 from .._functions._rowwise import rowwise
 from .._functions._whole_groups import Bound
-from .._operations._group_keys import grouped, is_column
+from .._operations._group_keys import grouped, labels_of_key
 from .._types._level_categories import remember
 from ._group_columns import aggregated_by_pandas
 from ._group_labels import (
@@ -102,7 +102,7 @@ def of_dataframe(groups: Any, subset: Any = None, normalize: Any = False, sort: 
 
 def key_columns(groups: Any) -> list[Any]:
     """The names of the columns that are keys. They are not counted, even if they were chosen."""
-    return [key.name for key in groups._keys if is_column(key, groups._options.get("all_rows", groups._rows))]
+    return [name for key in groups._keys for name in labels_of_key(key, groups._options.get("all_rows", groups._rows))]
 
 
 def as_wanted(groups: Any, counts: Any) -> Any:

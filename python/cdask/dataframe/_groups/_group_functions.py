@@ -12,7 +12,7 @@ from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import columns_of as split_columns
 from .._calls._same_rows import side_by_side
-from .._expression._index_levels import with_labels
+from .._expression._index_levels import levels_of, with_labels
 from .._expression._kinds import new_frame, new_series
 from .._functions._meta import tell_guess_of_groups
 from .._functions._whole_groups import Bound, by_column
@@ -29,7 +29,7 @@ from ._group_runs import SortedGroups
 from ._group_summaries import described
 from ._group_translation import transformed_natively
 from ._group_windows import windows
-from ._grouped_rows import ONE_A_ROW, Called, changed, chosen, levels_of, reduced, without_dasks
+from ._grouped_rows import ONE_A_ROW, Called, changed, chosen, reduced, without_dasks
 
 if TYPE_CHECKING:
     from .._frames import DataFrame, Series

@@ -1,7 +1,6 @@
 """Labels of groups that are more than the sorted keys: categories, and the order in which groups are first met."""
 from __future__ import annotations
 
-import ctypes
 from typing import Any
 
 import numpy as np
@@ -15,7 +14,7 @@ from ..._conversion._retyping import multi_index, with_categories
 from ..._support._pandas_versions import IS_PANDAS_2, is_str
 from .._calls._arguments import operand
 from .._calls._gaps import with_new_gaps
-from .._calls._native import made_of
+from .._calls._native import made_of, native_concat
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
@@ -124,7 +123,7 @@ class Labelled:
         if 0 < len(self.places) < len(every):
             wanted = self.with_others(found, others[0], [every[i] for i in self.places], data.index)
         columns = [of_all(data.iloc[:, i], wanted, value) for i, value in enumerate(self.of_nothing)]
-        return pd.concat(columns, axis=1).set_axis(data.columns, axis=1)
+        return pd.concat(columns, axis=1).set_axis(data.columns, axis=1) if columns else data.reindex(wanted)
 
     def with_others(self, found: list[Any], combinations: pd.DataFrame, categories: list[Any], index: pd.Index) -> pd.Index:
         """Each combination that the keys without categories have, with each combination of `categories`."""
@@ -329,8 +328,7 @@ class Grid:
         added = {numbered: positions_of(row_keys)} if numbered else {}
         parts = (side_by_side([index, index.notna(), *columns], ["key", "has rows", *names]),
                  side_by_side([row_keys, *added.values()], ["key", *added]))
-        frames = (_abi.dk_frame * 2)(*(part._frame for part in parts))
-        rows = new_frame(_abi.dk_concat(frames, 2, ctypes.byref(_abi.dk_concat_options(ignore_index=True))))
+        rows = new_frame(native_concat(parts, ignore_index=True))
         keys, values = rows["key"], rows[["has rows", *names, *added]]
         key = multi_index(keys, levels_of(made))
         grouped = Lazy(_abi.dk_groupby(values._frame, key._frame))

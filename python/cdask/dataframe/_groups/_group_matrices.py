@@ -35,10 +35,10 @@ class Stacked:
         index = self.labels.take(np.tile(np.arange(count), len(rows)))
         if self.has_keys:
             levels = [level.repeat(count) for level in _labels.level_values(rows.index)]
-            index = pd.MultiIndex.from_arrays([*levels, index], names=[*rows.index.names, None])
+            index = pd.MultiIndex.from_arrays([*levels, *_labels.level_values(_labels.unnamed(index))])
         order = np.arange(count * len(rows)).reshape(count, len(rows)).T.ravel()
         columns = [pd.concat([rows.iloc[:, at].reset_index(drop=True) for at in cells]).array.take(order) for cells in self.cells]
-        return pd.DataFrame(dict(enumerate(columns)), index).set_axis(self.names, axis=1)
+        return pd.DataFrame(dict(enumerate(columns)), index).set_axis(_labels.columns_of(self.names), axis=1)
 
 
 def stacked(groups: Any, made: Any, function: Stacked) -> Any:
@@ -111,7 +111,7 @@ def matrices(groups: Any, name: str, min_periods: int | None, numeric_only: bool
     if (min_periods or 0) > 1:
         found = [where(made, aggregates.count(*pair) >= min_periods) for made, pair in zip(found, pairs)]
     cells = [[pairs.index((min(i, j), max(i, j))) for i in range(len(columns))] for j in range(len(columns))]
-    function = Stacked(name, own.columns.rename(None), own._names(), cells, groups._options.get("group_keys") is not False)
+    function = Stacked(name, _labels.unnamed(own.columns), own._names(), cells, groups._options.get("group_keys") is not False)
     return stacked(groups, aggregates.groups._with_keys(numbered([made.astype("float64") for made in found])), function)
 
 

@@ -2,14 +2,13 @@
 each group also has a placeholder row, so that the partition in whose range it lies knows of it."""
 from __future__ import annotations
 
-import ctypes
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from ... import _abi
 from ..._conversion import _labels
+from .._calls._native import native_concat
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame
@@ -58,8 +57,7 @@ def with_placeholders(rows: Any, grid: Grid) -> Any:
     if narrow:  # which pandas would get as floats or objects beside a missing value
         added = added.assign(**dict.fromkeys(narrow, 0)).astype(narrow)
     parts = [rows.assign(**{IS_REAL: True}), added.assign(**{IS_REAL: False})]
-    frames = (_abi.dk_frame * 2)(*(part._frame for part in (parts[::-1] if len(keys) > 1 and grid.is_product else parts)))
-    return new_frame(_abi.dk_concat(frames, 2, ctypes.byref(_abi.dk_concat_options(ignore_index=True))))
+    return new_frame(native_concat(parts[::-1] if len(keys) > 1 and grid.is_product else parts, ignore_index=True))
 
 
 class NumberedGroups:
@@ -101,8 +99,10 @@ def in_order_of_rows(groups: Any, made: Any, rows: Any) -> Any:
     """Results of apply() without group_keys, in the order of the rows if they have the index of these. `rows` are the shuffled
     ones, with their positions. pandas leaves Series that it has made of dataframes in the order of their groups."""
     names = [level.name for level in levels_of(groups._rows)]
-    if made.ndim < groups._own().ndim or not made._names() or [level.name for level in levels_of(made)] != names:
+    if made.ndim < groups._own().ndim or [level.name for level in levels_of(made)] != names:
         return made
+    if not made._names():
+        return in_order_of_rows(groups, made.assign(**{PLACE: 0}), rows)[[]]
     labels = rows._names()[len(groups._keys):][:len(names)]
     rows = rows[rows[IS_REAL]] if IS_REAL in rows else rows
     key, columns = row_key_of([rows[name] for name in labels]), columns_of(made)

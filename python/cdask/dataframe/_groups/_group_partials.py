@@ -2,7 +2,6 @@
 else are put under each other. The first step calls the function and keeps its results. The second has pandas label them."""
 from __future__ import annotations
 
-import binascii
 import dataclasses
 import hashlib
 from collections.abc import Callable
@@ -14,11 +13,10 @@ import pyarrow as pa
 
 from ... import _abi
 from ..._conversion import _labels
-from ..._serializing import _pickling
 from ..._support._pandas_versions import STR, strings_from_arrow
 from .._expression._kinds import new_scalar
 from .._functions._meta import example_index
-from .._functions._untyped_results import pickled
+from .._functions._untyped_results import loaded, pickled
 from .._functions._user_meta import mapping_of
 from ._group_order import IS_REAL, NumberedGroups
 
@@ -59,12 +57,12 @@ class PartialResults:
 
     def combined(self, grouped: Any, partition: pd.DataFrame) -> Any:
         """`grouped` has a row for each group. None: the results have no rows."""
-        by_row = unpickled(partition[RESULTS].iloc[0])
+        by_row = loaded(partition[RESULTS].iloc[0])
         results, filler = [by_row[i] for i in np.argsort(numbers_of(grouped))], partition[FILLER].iloc[0]
         if isinstance(filler, str) and all(one is None or isinstance(one, pd.Series) for one in results):
             if grouped.obj.ndim == 1:
                 return stacked(results, grouped, grouped.obj.name)
-            filler = unpickled(filler)
+            filler = loaded(filler)
             if partition[DIFFER].iloc[0]:
                 return stacked([filler if one is None else one for one in results], grouped, None)
             results = results if any(one is not None for one in results) else [filler] * len(results)
@@ -101,10 +99,6 @@ def widened(partition: pd.DataFrame) -> pd.DataFrame:
 def numbers_of(grouped: Any) -> np.ndarray:
     """For each row, when pandas gets to its group."""
     return grouped.ngroup().to_numpy("int64")  # type: ignore[no-any-return]
-
-
-def unpickled(cell: str) -> Any:
-    return _pickling.unpickled(binascii.a2b_base64(cell))
 
 
 def digest_of(indexes: list[pd.Index]) -> str:

@@ -18,7 +18,7 @@ from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase, constructs, new_frame, new_series
 from .._operations._bins import OHLC
 from .._operations._columns import Common
-from .._operations._group_keys import grouped, is_column
+from .._operations._group_keys import grouped, labels_of_key
 from .._operations._quantiles import parts_of
 from ._group_aggregates import aggregate_method, aggregated, composed_or_reduced, in_partitions, natively
 from ._group_facts import GroupFacts
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 # What groupby() was given. These are no properties, because a column of the same name comes first.
 SETTINGS: dict[str, Any] = {
-    "by": lambda groups: [key.name if is_column(key, groups._options.get("all_rows", groups._rows)) else key
+    "by": lambda groups: [key.name if labels_of_key(key, groups._options.get("all_rows", groups._rows)) else key
                           for key in groups._keys],
     "obj": lambda groups: groups._rows.copy(),
     **{name: lambda groups, name=name: groups._options.get(name) is not False
@@ -264,7 +264,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
     def _of_numbers(self) -> GroupBy:
         """The same groups, of the columns of numbers and bools only."""
         own = self._own()
-        names = [name for name, dtype in zip(own._names(), own._types()) if dtype.kind in "biuf"]
+        names = [name for name, dtype in zip(own._names(), own._types()) if dtype.kind in "biufc"]
         return self if names == own._names() else self[names]
 
     def _with(self, **options: Any) -> GroupBy:

@@ -16,7 +16,7 @@ from ..._conversion import _labels
 from ..._conversion._pandas_schema import as_for_user
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._same_rows import columns_of, side_by_side
-from .._expression._index_levels import levels_of as levels
+from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame, new_series
 from .._functions._gather import tell_of_gathering
 from .._functions._meta import as_described, example_of_schema, first_rows, tell_guess_of_groups, without_words
@@ -40,7 +40,7 @@ from ._group_tops import tops
 from ._group_translation import reduced_natively
 
 if TYPE_CHECKING:
-    from .._frames import DataFrame, Series
+    from .._frames import DataFrame
 
 SOME_ROWS = ("head", "tail", "nth", "filter")
 ONE_A_ROW = ("cumsum", "cumprod", "cummin", "cummax", "cumcount", "ngroup", "shift", "diff", "pct_change", "ffill", "bfill",
@@ -329,10 +329,6 @@ def under_each_other(made: pd.DataFrame, has_keys: bool, name: Any) -> pd.Series
         levels = [*(level.repeat(len(labels)) for level in _labels.level_values(made.index)), *levels]
     index = pd.MultiIndex.from_arrays(levels) if len(levels) > 1 else levels[0]
     return pd.Series(made.iloc[0].array, index, name=name)
-
-
-def levels_of(rows: Any) -> list[Series]:
-    return levels(rows)
 
 
 def together(groups: Any) -> tuple[DataFrame, int]:

@@ -16,6 +16,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._computing._replay import PLAIN
+from ..._conversion._dtypes import has_mixed_categories
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
 from .._calls._gaps import as_numbers, has_gaps, typed_like
@@ -169,7 +170,7 @@ def row_method(follows: str, name: str) -> Callable:
 def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], meta: Any) -> Any:
     """The call on each partition."""
     name = None if function.accessor else function.__name__
-    is_declared = meta is not None
+    is_declared, is_function = meta is not None, callable([*args, *kwargs.values(), None][0])
     if name in ("clip", "replace") and meta is None:
         rows = with_room_for(rows, (args, kwargs))
     if name == "map" and meta is None and keeps_categories(rows, args):
@@ -177,9 +178,11 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
     if name in ("map", "apply") and meta is None and len(args) == 1 and callable(args[0]) and is_ordered(rows) and (
             made := with_order(rows, args[0], **kwargs)) is not None:
         return made
-    if name in ("map", "apply", "where", "mask"):
+    if name in ("map", "apply") and meta is None and is_function and rows.ndim == 1 and has_mixed_categories(rows.dtype):
+        function = OfObjects(None, name)
+    elif name in ("map", "apply", "where", "mask"):
         rows, meta = prepared(name, rows, meta, args, kwargs)
-    if name in ("map", "apply") and callable([*args, *kwargs.values(), None][0]):
+    if name in ("map", "apply") and is_function:
         return with_function(function, rows, args, kwargs, meta)
     if meta is not None:
         meta = as_described(meta, rows.name if rows.ndim == 1 else None)
@@ -232,6 +235,13 @@ def copied(thing: Any) -> Any:
     if type(thing) is dict:
         return {key: copied(value) for key, value in thing.items()}
     return copy.copy(thing) if isinstance(thing, (dict, list, set, np.ndarray)) else thing
+
+
+class OfObjects(Method):
+    """Converts categories in the task, where a missing one stays NaN. A lazy column of objects would have None."""
+
+    def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
+        return super().__call__(thing.astype(object), *args, **kwargs)
 
 
 def prepared(name: str, rows: Any, meta: Any, args: tuple, kwargs: dict[str, Any]) -> tuple[Any, Any]:

@@ -164,7 +164,7 @@ class Casting(RowsBase):
         Parameters
         ----------
         dtype : str, type or dtype
-            The new dtype. A dataframe also accepts a dict that maps column names to dtypes.
+            The new dtype, or a dict that maps column names to dtypes.
         wide_times : bool
             Whether to convert strings, timestamps and durations using the full range of the target unit. By default this is done
             only for strings, and only if a sample, which is computed now, has a value outside the years 1677 to 2262.
@@ -180,7 +180,7 @@ class Casting(RowsBase):
             compute time.
         """
         if not hasattr(dtype, "items"):
-            dtype = dense(carried_dtype_named(dtype) if isinstance(dtype, str) else dtype)
+            dtype = dense(carried_dtype_named(dtype) if isinstance(dtype, (str, type)) else dtype)
             if is_named(dtype, "object") or is_named(dtype, "float16"):
                 if not isinstance(self, SeriesBase):
                     return self.astype(dict.fromkeys(self._names(), dtype))
@@ -206,6 +206,10 @@ class Casting(RowsBase):
                 return self._cast(dtype).fillna(missing_as_string(self.dtype))
             made = dispatch(lambda: self._cast(dtype), lambda: rowwise(cast_by_pandas, self, dtype))
             return with_marks_of(made, self) if dtype == "category" else made
+        if isinstance(self, SeriesBase):
+            if list(dtype.keys()) != [self.name]:
+                raise KeyError("Only the Series name can be used for the key in Series dtype mappings.")
+            return self.astype(dtype[self.name], wide_times=wide_times)
         names, known, types = self._names(), set(self._names()), {}
         if isinstance(dtype, pd.Series) and list(dtype.index) == list(map(_labels.plain, names)):
             dtype = dict(zip(names, dtype))

@@ -1,7 +1,6 @@
 """Dataframes under one another, or side by side."""
 from __future__ import annotations
 
-import ctypes
 import itertools
 from collections.abc import Iterable
 from typing import Any
@@ -13,6 +12,7 @@ from ..._computing._collections import plan_on_threads
 from ..._conversion import _labels
 from .._calls._arguments import operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
+from .._calls._native import native_concat
 from .._calls._same_rows import columns_of, have_other_rows, labelled
 from .._expression._index_levels import levels_of, with_labels
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
@@ -23,12 +23,12 @@ from .._functions._rowwise import by_position, rowwise
 from .._types._categories import as_values_unless_equal
 from .._types._integers import with_exact_columns, with_exact_indexes
 from ._dask_collections import own_rows
-from ._object_keys import as_objects, have_common_type, stacked_values
+from ._object_keys import as_objects, have_common_type
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,
            ignore_order: bool = False, interleave_partitions: bool = False, *, ignore_index: bool = False,
-           sort: bool = False, keys: Iterable[Any] | None = None) -> Any:
+           sort: bool = False, keys: Iterable[Any] | None = None, levels: Any = None, names: Any = None) -> Any:
     """Concatenates dataframes or series, vertically or side by side.
 
     With ``axis=0``, each input keeps its partitions. With ``axis=1``, the rows are aligned on the index. Unless the inputs derive
@@ -66,6 +66,10 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         Whether to sort the columns by name, or with ``axis=1`` the rows by the index.
     keys : list, optional
         A label for each input. They become the outer level of the index, or with ``axis=1`` of the column labels.
+    levels : list of sequences, optional
+        The values that `keys` may have. The result keeps only those that occur.
+    names : list, optional
+        The names of the levels that `keys` adds, or of all levels.
 
     Returns
     -------
@@ -97,10 +101,14 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
         if len(keys := list(keys)) != len(dfs):
             raise ValueError(f"The length of the keys ({len(keys)}) must match that of the objects to concatenate ({len(dfs)})")
         keys = [key for key, one in zip(keys, dfs) if one is not None]
+        examples = [operand(one)._meta for one in given]
         if side_by_side:
-            labels = pd.concat([operand(one)._meta.reset_index(drop=True) for one in given], axis=1, keys=keys).columns
-            return concat(given, axis, join, sort=sort)._renamed(labels)
+            labels = pd.concat([one.reset_index(drop=True) for one in examples], axis=1, keys=keys, levels=levels, names=names)
+            return concat(given, axis, join, sort=sort)._renamed(labels.columns)
         given = [with_outer_level(operand(one), key) for one, key in zip(given, keys)]
+        if levels is not None or names is not None:
+            names = pd.concat(examples, keys=keys, levels=levels, names=names).index.names
+            given = [one.rename_axis(list(names)) for one in given]
     if ignore_order and not side_by_side and len(given) > 1:
         given = with_united_categories([operand(one) for one in given])
     if side_by_side and (ignore_index or sort):
@@ -138,11 +146,6 @@ def with_outer_level(rows: Any, key: Any) -> Any:
     outer, inner = key if isinstance(key, tuple) else (key,), levels_of(rows)
     levels = {f"\x7fkey{i}": level for i, level in enumerate([*outer, *inner])}
     return rows._assigned(levels).set_index(list(levels)).rename_axis([None] * len(outer) + [level.name for level in inner])
-
-
-def native_concat(frames: list[Any], side_by_side: bool = False, is_inner: bool = False, ignore_index: bool = False) -> Any:
-    handles = (_abi.dk_frame * len(frames))(*(one._frame for one in frames))
-    return _abi.dk_concat(handles, len(frames), ctypes.byref(_abi.dk_concat_options(side_by_side, is_inner, ignore_index)))
 
 
 def with_object_columns(rows: list[Any]) -> list[Any]:
@@ -208,12 +211,12 @@ def joined_unless_index_repeats(frames: list[Any], join: str) -> Any:
 
 
 def have_other_levels(frames: list[Any]) -> bool:
-    """Whether all have a MultiIndex of as many levels, but with other names or types."""
+    """Whether all have a MultiIndex of as many levels, but with other types."""
     counts = {_abi.dk_frame_index_nlevels(one._frame) for one in frames}
     if counts == {1} or len(counts) > 1:
         return False
     levels = list(map(levels_of, frames))  # all are held, or other categories could get the number of a type
-    return len({tuple((level.name, *level._kinds()) for level in own) for own in levels}) > 1
+    return len({tuple(level._kinds()[0] for level in own) for own in levels}) > 1
 
 
 def by_levels_as_columns(frames: list[Any], join: str) -> Any:
@@ -274,7 +277,7 @@ def with_united_categories(rows: list[Any]) -> list[Any]:
 
 def of_one_kind(rows: list[Any], name: Any) -> list[Any]:
     names = [name] * len(rows)
-    return as_values_unless_equal(beside_columns(rows, names), names, stacked_values)
+    return as_values_unless_equal(beside_columns(rows, names), names)
 
 
 def with_equal_categories(rows: list[Any]) -> list[Any]:

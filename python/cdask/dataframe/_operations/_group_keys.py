@@ -23,20 +23,17 @@ if TYPE_CHECKING:
     from .._frames import Series
 
 
-def is_column(key: Series, rows: Any) -> bool:
-    """Whether `key` is a column of `rows` as it is there, which pandas does not aggregate either."""
-    if not isinstance(rows, FrameBase) or key.name not in rows._names():
-        return False
-    one, other = (ctypes.cast(series._frame.expression, ctypes.c_void_p).value for series in (rows[key.name], key))
-    return one == other
-
-
 def labels_of_key(key: Series, rows: Any) -> list[Any]:
-    """The label of the column of `rows` that `key` is, if any. rows["k"] is the column ("k", "")."""
-    if is_column(key, rows):
-        return [key.name]
-    return [name for name in rows._names() if isinstance(name, tuple) and set(name[1:]) == {""}
-            and key.name in {name[0]} and is_column(key.rename(name), rows)]
+    """The label of the column of `rows` that `key` is, if any: pandas does not aggregate it. rows["k"] may be ("k", "")."""
+    def is_column(label: Any, named: Any) -> bool:
+        one, other = (ctypes.cast(series._frame.expression, ctypes.c_void_p).value for series in (rows[label], named))
+        return one == other
+
+    names = rows._names() if isinstance(rows, FrameBase) else []
+    if key.name in names:
+        return [key.name] if is_column(key.name, key) else []
+    return [name for name in names if isinstance(name, tuple) and set(name[1:]) == {""}
+            and key.name in {name[0]} and is_column(name, key.rename(name))]
 
 
 def key_of(rows: Any, by: Any) -> Any:
@@ -80,10 +77,10 @@ def keys_of(rows: Any, by: Any, level: Any) -> list[Series]:
 def with_unified_keys(rows: Any, keys: list[Series]) -> tuple[Any, list[Series]]:
     """Rows and keys in which equal Python objects are the same. A key that is a column stays one."""
     made = list(map(as_key, keys))
-    names = [key.name if is_column(key, rows) else None for key in keys]
+    names = [next(iter(labels_of_key(key, rows)), None) for key in keys]
     if changed := {name: new for name, new, key in zip(names, made, keys) if name is not None and new is not key}:
         rows = rows._assigned(changed)
-    return rows, [key if name is None else rows[name] for name, key in zip(names, made)]
+    return rows, [key if name is None else rows[name].rename(key.name) for name, key in zip(names, made)]
 
 
 def grouped(rows: Any, keys: list[Series], options: dict[str, Any], all_rows: Any = None, of: type | None = None) -> Any:

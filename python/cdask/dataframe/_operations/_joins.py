@@ -26,7 +26,7 @@ from .._types._categories import as_values, as_values_unless_equal, dtype_of, is
 from .._types._integers import with_common_keys, with_exact_columns, with_exact_indexes
 from ._concat import with_object_indexes
 from ._dask_collections import own_rows
-from ._object_keys import as_objects, has_objects, stacked_values, unified
+from ._object_keys import as_objects, has_objects, unified
 from ._sorting import SHUFFLES
 
 if TYPE_CHECKING:
@@ -369,7 +369,7 @@ def values_of_key(key: Any) -> Any:
 
 def conversion_beside(*dtypes: Any) -> Any:
     """How a categorical key becomes its values. Beside a key of strings, intervals match by their strings."""
-    return stacked_values if any(is_str(one) or isinstance(one, pd.StringDtype) for one in dtypes) else values_of_key
+    return as_values if any(is_str(one) or isinstance(one, pd.StringDtype) for one in dtypes) else values_of_key
 
 
 def with_values_beside_labels(ours: Any, other: Any, left_on: Keys, right_on: Keys, left_index: bool,

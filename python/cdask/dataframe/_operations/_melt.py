@@ -13,9 +13,9 @@ from .._calls._arguments import name_list
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import side_by_side
 from .._functions._rowwise import rowwise
-from .._types._categories import stay_categories
+from .._types._categories import as_values, stay_categories
 from .._types._integers import exact_type
-from ._object_keys import as_objects, have_common_type, stacked_values
+from ._object_keys import as_objects, have_common_type
 
 
 def labels_at(names: pd.Series, labels: pd.Series) -> pd.Series:
@@ -27,7 +27,7 @@ def with_common_type(columns: list[Any]) -> list[Any]:
     """The columns that are stacked."""
     are_categories = [column.dtype == "category" for column in columns]
     if any(are_categories) and not (all(are_categories) and stay_categories(columns)):
-        columns = [stacked_values(column) if is_one else column for column, is_one in zip(columns, are_categories)]
+        columns = [as_values(column) if is_one else column for column, is_one in zip(columns, are_categories)]
     if not have_common_type(columns):
         return list(map(as_objects, columns))
     exact = exact_type(columns)

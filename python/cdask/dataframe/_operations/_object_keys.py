@@ -5,7 +5,6 @@ of objects without a key. pandas compares just those, once each, and their strin
 """
 from __future__ import annotations
 
-import ctypes
 import functools
 import operator
 from collections.abc import Callable
@@ -18,16 +17,15 @@ import pyarrow as pa
 from ... import _abi
 from ..._binding._warnings import advise
 from ..._conversion import _carried, _nested, _objects
-from ..._conversion._dtypes import has_mixed_categories, whole_type
+from ..._conversion._dtypes import whole_type
 from ..._conversion._extensions import is_extension
 from ..._conversion._retyping import with_type
 from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
-from .._calls._native import made_of
+from .._calls._native import made_of, native_concat
 from .._expression._kinds import new_series
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
-from .._types._categories import as_values, dtype_of
 
 MANY = 1_000_000  # objects in one task, of which the user is told
 
@@ -56,8 +54,7 @@ def has_no_key(objects: Any) -> Any:
 
 def stacked(columns: list[Any]) -> Any:
     """Lazy columns under one another.   Errors: TypeError, the library has no type for all their values."""
-    handles = (_abi.dk_frame * len(columns))(*(one._frame for one in columns))
-    return new_series(_abi.dk_concat(handles, len(columns), ctypes.byref(_abi.dk_concat_options(ignore_index=True))))
+    return new_series(native_concat(columns, ignore_index=True))
 
 
 # ---- several types ----
@@ -90,11 +87,6 @@ def as_objects(column: Any) -> Any:
         column = column.astype(type_with_na(column.dtype))
     function = numbers_to_objects if column.dtype.kind in "if" else to_objects
     return objects_of(rowwise(function, column, meta=pd.Series(["a"], dtype=STR, name=column.name)))
-
-
-def stacked_values(column: Any) -> Any:
-    """A categorical column as its values. Intervals, periods and times of day become strings."""
-    return as_objects(column) if has_mixed_categories(dtype_of(column)) else as_values(column)
 
 
 def have_common_type(columns: list[Any]) -> bool:

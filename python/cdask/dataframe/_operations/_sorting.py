@@ -152,6 +152,8 @@ class Sorting(Collection):
         """
         refuse("sort_values", {"axis": axis, "inplace": inplace, "kind": kind, "shuffle_method": shuffle_method},
                axis=(0, "index"), inplace=(False,), kind=KINDS, shuffle_method=SHUFFLES)
+        if hasattr(type(self), "columns") and isinstance(by, list) and not by:
+            return self.reset_index(drop=True) if ignore_index else self.copy()  # type: ignore[attr-defined]
         names = self._sorted_by(by)
         if key is not None:
             warn_of_unused("sort_values", {"sort_function": sort_function}, "key is given, too")

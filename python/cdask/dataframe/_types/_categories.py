@@ -9,7 +9,7 @@ import pandas as pd
 from ..._conversion import _dtypes
 from ..._conversion._dtypes import has_mixed_categories, knows_categories
 from ..._conversion._type_info import has_nullable_categories
-from ..._conversion._words import OF_OBJECTS
+from ..._conversion._words import MIXED, OF_OBJECTS
 from ..._support._pandas_versions import STR, is_str
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
@@ -65,7 +65,7 @@ def with_real_categories(example: Any, rows: Any, only_ordered: bool = False) ->
 def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as texts."""
     categories = dtype_of(column).categories
-    if categories.inferred_type in ("mixed", "mixed-integer"):  # 12 is not "12"
+    if categories.inferred_type in MIXED:  # 12 is not "12"
         return column.astype(object)
     of = _dtypes.DATES if categories.inferred_type == "date" else categories.dtype
     if has_nullable_categories(column._kinds()[0]):
@@ -93,9 +93,5 @@ def as_values_unless_equal(rows: list[Any], names: list[Any], convert: Any = as_
     if all(are_categories) and stay_categories(columns):
         return rows
     plain = [convert(column) if is_one else column for column, is_one in zip(columns, are_categories)]
-    return [one if not is_one else with_column(one, name, column) if hasattr(one, "columns") else column
+    return [one if not is_one else one._assigned({name: column}) if hasattr(one, "columns") else column
             for one, name, column, is_one in zip(rows, names, plain, are_categories)]
-
-
-def with_column(rows: Any, name: Any, column: Any) -> Any:
-    return rows._assigned({name: column})

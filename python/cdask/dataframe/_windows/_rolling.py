@@ -11,9 +11,11 @@ from pandas.api import typing
 
 from ... import _abi
 from ..._support._absent import missing
+from .._calls._arguments import operand
 from .._calls._gaps import is_placeholder
-from .._calls._same_rows import beside, columns_of, side_by_side
+from .._calls._same_rows import beside, columns_of, have_other_rows, side_by_side
 from .._functions._mapped import Overlapped, with_neighbours
+from .._functions._rowwise import matched
 from .._functions._whole_groups import by_column
 from .._groups._group_aggregates import of_windows, plain
 from .._operations._bins import offset_of, rule_of
@@ -349,11 +351,14 @@ class Rolling:
     def _pair(self, name: str, other: Any, pairwise: bool | None, ddof: int) -> Any:
         if self._step > 1:
             raise NotImplementedError(f"step not implemented for {name}: slice the result with [::{self._step}] instead")
-        second = self._rows if other is None else other
+        rows, second = self._rows, self._rows if other is None else other
+        if isinstance(other, (pd.Series, pd.DataFrame)) or have_other_rows(self._rows, other):
+            rows, second = rows.align(operand(other), axis=0)
+            second = matched(rows, second)
         has_pairs = hasattr(self._rows, "columns") and (pairwise or (other is None and pairwise is None))
         names = [one._names() if hasattr(one, "columns") else None for one in (self._rows, second)]
         options = {"ddof": ddof} if names == [None, None] else {"ddof": ddof, "pairwise": has_pairs}
-        made = self._of(beside([self._rows, second]))._run(Pairs(self._options, name, names, options), not has_pairs)
+        made = self._of(beside([rows, second]))._run(Pairs(self._options, name, names, options), not has_pairs)
         if hasattr(made, "columns"):
             return made
         return made.rename(self._rows.name if other is None or other.name == self._rows.name else None)

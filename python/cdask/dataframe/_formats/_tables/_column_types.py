@@ -18,7 +18,7 @@ from ...._support._pandas_versions import is_str
 from ..._calls._gaps import is_placeholder
 from ..._calls._native import made_of
 from ..._functions._rowwise import rowwise
-from ..._types._categories import as_values
+from ..._types._categories import as_values, dtype_of
 
 # Both formats have signed integers only. uint64 is written if its values fit.
 WIDENED = {pa.uint8(): pa.int16(), pa.uint16(): pa.int32(), pa.uint32(): pa.int64(), pa.uint64(): pa.int64(),
@@ -85,6 +85,8 @@ def schema_of(call: str, rows: Any) -> pa.Schema:
     fields = []
     for name, dtype in rows.dtypes.items():
         of = arrow_type((as_values(rows[name]) if is_category(dtype) else rows[name]).dtype)
+        if of is None and is_category(dtype) and not dtype_of(rows[name]).categories.inferred_type.startswith("mixed"):
+            of = pa.string()  # such as decimals, whose strings tell them apart
         if of is None:
             raise refuse_type(call, name, "Python objects" if dtype.kind == "O" else dtype, "a table")
         fields.append(pa.field(name, table_type(of)))
