@@ -21,6 +21,15 @@ def on_cdask(query: Callable[..., Any], folder: Path, scale: float) -> Callable[
     return lambda: query(lambda table: dd.read_parquet(folder / table), scale).compute()
 
 
+def on_accelerated_dask(query: Callable[..., Any], folder: Path, scale: float) -> Callable[[], Any]:
+    import dask.dataframe as dd
+
+    import cdask.accelerate
+    cdask.accelerate.install()
+    dd.read_parquet(folder / "region").count().compute()  # Dask and the accelerator import their modules at the first use
+    return lambda: query(lambda table: dd.read_parquet(folder / table), scale).compute()
+
+
 def on_polars(query: Callable[..., Any], folder: Path, scale: float) -> Callable[[], Any]:
     import polars as pl
     return lambda: query(lambda table: pl.scan_parquet(folder / table / "*.parquet"), scale).collect().to_pandas()
@@ -43,6 +52,8 @@ def prepare(suite: str, library: str, name: str, folder: Path, scale: float, thr
     """A function that opens the files, plans the query and returns its answer. Libraries are imported before it is called.
 
     `threads` is for DuckDB. The others read their number of threads from the environment when they are imported."""
+    if library == "dask":
+        return on_accelerated_dask(queries_of(suite, "cdask")[name], folder, scale)
     query = queries_of(suite, library)[name]
     if library == "duckdb":
         return on_duckdb(query, folder, scale, threads)

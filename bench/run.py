@@ -29,7 +29,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "parquet": parquet.measure_parquet, "questions": questions.measure_questions, "large": questions.measure_large,
         "kernels": kernels.measure_kernels, "nested": nested.measure_nested, "lakehouse": lakehouse.measure_lakehouse,
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
-        "tpch_categories": queries.measure_tpch_categories,
+        "tpch_categories": queries.measure_tpch_categories, "accelerate": queries.measure_tpch_accelerated,
         "tpcds": tpcds.measure_tpcds, "page_views": queries.measure_page_views, "remote": remote.measure_remote,
         "parallelism": parallelism.measure_parallelism,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
@@ -43,11 +43,11 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
 # The rows of docs/performance.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
                 "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism,"
-                "tpcds")
+                "tpcds,accelerate")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,
-                    "python_tasks": 3, "array_memory": 1, "parallelism": 1, "tpch_categories": 1}
+                    "python_tasks": 3, "array_memory": 1, "parallelism": 1, "tpch_categories": 1, "accelerate": 1}
 
 
 def machine():

@@ -1,4 +1,4 @@
-"""One query from Parquet files: table_queries.py tpch|page_views cdask|polars|duckdb QUERY FOLDER SCALE THREADS [ANSWER]
+"""One query from Parquet files: table_queries.py tpch|page_views cdask|dask|polars|duckdb QUERY FOLDER SCALE THREADS [ANSWER]
 
 The answer is pickled to the file ANSWER, or else printed to stderr."""
 from __future__ import annotations

@@ -24,12 +24,13 @@ DECIMAL_TOLERANCES = {"cdask": 1e-9, "Polars": 1e-5}
 Turns = dict[str, list[list[dict[str, Any]]]]
 
 
-def run_query(suite: str, name: str, folder: Path, settings: Namespace, tolerances: dict[str, float]) -> tuple[Turns, bool]:
+def run_query(suite: str, name: str, folder: Path, settings: Namespace, tolerances: dict[str, float],
+              libraries: dict[str, str] = LIBRARIES) -> tuple[Turns, bool]:
     """The measurements, and whether all libraries gave DuckDB's answer."""
     with tempfile.TemporaryDirectory() as temporary:
         turns = take_turns([script(label, "pandas" if library == "cdask" else library, "table_queries", suite, library, name,
                                    folder, settings.scale, settings.threads, Path(temporary, label))
-                            for label, library in LIBRARIES.items()], settings.rounds)
+                            for label, library in libraries.items()], settings.rounds)
         answers = {label: pickle.loads(Path(temporary, label).read_bytes()) for label in turns}
     if len(answers) < len(LIBRARIES):
         return turns, False
@@ -73,14 +74,14 @@ def fill_page_cache(folder: Path) -> None:
                 pass
 
 
-def measure_suite(suite: str, title: str, folder: Path, settings: Namespace,
-                  tolerances: dict[str, float] = TOLERANCES) -> tuple[dict[str, Any], bool]:
+def measure_suite(suite: str, title: str, folder: Path, settings: Namespace, tolerances: dict[str, float] = TOLERANCES,
+                  libraries: dict[str, str] = LIBRARIES) -> tuple[dict[str, Any], bool]:
     """Queries that failed or gave another answer are left out of the tables, and make the benchmark fail."""
     names = [name for name in queries_of(suite, "duckdb") if not settings.queries or name in settings.queries.split(",")]
     if not names:
         note(f"--queries names none of {', '.join(queries_of(suite, 'duckdb'))}")
     fill_page_cache(folder)
-    outcomes = {name: run_query(suite, name, folder, settings, tolerances) for name in names}
+    outcomes = {name: run_query(suite, name, folder, settings, tolerances, libraries) for name in names}
     measured = {name: turns for name, (turns, ok) in outcomes.items() if ok}
     if measured:
         print_queries(title, measured)
@@ -92,6 +93,14 @@ def measure_tpch(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "tpch" prints."""
     folder = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
     return measure_suite("tpch", f"Queries derived from TPC-H, scale {settings.scale:g}", folder, settings)
+
+
+def measure_tpch_accelerated(settings: Namespace) -> tuple[dict[str, Any], bool]:
+    """What the row "accelerate" prints: the same queries on Dask's own dataframes, under cdask.accelerate."""
+    folder = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
+    title = f"Queries derived from TPC-H with Dask's imports, scale {settings.scale:g}"
+    found, ok = measure_suite("tpch", title, folder, settings, libraries=LIBRARIES | {"cdask": "dask"})
+    return {"accelerate": found["tpch"]}, ok
 
 
 def compare_tpch_files(title: str, names: Iterable[str], folder: Path, usual: Path, target: float,
