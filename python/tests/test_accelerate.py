@@ -1,8 +1,11 @@
 """cdask.accelerate gives Dask's answers by every way of computing, and runs natively what it should."""
+import pathlib
 import subprocess
 import sys
 
 import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
 import pytest
 
 dd = pytest.importorskip("dask.dataframe")
@@ -99,10 +102,56 @@ def test_dask_takes_over_where_cdask_refuses_a_value(folder):
     assert "cdask raised" in entry.reasons[0]
 
 
-def test_errors_are_those_of_dask(tmp_path):
-    (tmp_path / "a.csv").write_text("n\n" + "1\n" * 20 + "word\n")
+def of_files(folder, *texts, **options):
+    for i, text in enumerate(texts):
+        (folder / f"{i}.csv").write_text(text, encoding="utf-8")
+    return dd.read_csv(folder / "*.csv", **options)
+
+
+@pytest.mark.parametrize("call", [lambda df: df.groupby("k").v.sum(), lambda df: df.groupby("k").v.agg("sum"),
+                                  lambda df: df.groupby("k").v.sum(split_out=2), lambda df: df.k.value_counts()])
+def test_groups_come_in_the_order_of_dask(tmp_path, call):
+    """Programs pair them with `values`, which Dask computes."""
+    check(lambda: call(of_files(tmp_path, "k,v\nd,1\nb,2\ne,3\n", "k,v\nc,4\na,5\nb,6\n")), NATIVE)
+
+
+def test_an_aggregation_before_a_function_is_native(folder):
+    assert "groupby.Sum" in check(lambda: SOURCES["csv"](folder).groupby("n")[["y"]].sum().map_partitions(seen), PARTLY).native
+
+
+@pytest.mark.parametrize(("cell", "dtype"), [(" nan", None), ("NAN", None), ("2", "category"), ("007", str), ("", object)])
+def test_cells_that_pandas_reads_in_its_own_way(tmp_path, cell, dtype):
+    def program():
+        return of_files(tmp_path, "a,b\n1,1.5\n", f"a,b\n2,{cell}\n", dtype=dtype).map_partitions(lambda part: repr(list(part.b)))
+    with accelerated():
+        found = computed(program)
+    assert_same(found, computed(program))
+
+
+def test_one_dtype_for_all_columns(tmp_path):
+    check(lambda: of_files(tmp_path, "a,b\n01,x\n2,y\n", dtype=str), NATIVE)
+
+
+def test_large_integers_beside_a_file_with_a_gap(tmp_path):
+    for i, values in enumerate(([2**53 + 1, 2**53], [1, None])):
+        pq.write_table(pa.table({"a": values}), tmp_path / f"{i}.parquet")
+    check(lambda: (dd.read_parquet(tmp_path).a == 2**53 + 1).sum(), DASK)
+
+
+@pytest.mark.parametrize("call", [lambda df: df[["y"]], lambda df: df[["y"]] * 2])
+def test_files_are_merged_only_where_dask_merges_them(folder, tmp_path, call):
+    def written():
+        return [pathlib.Path(path).read_text() for path in call(SOURCES["parquet"](folder)).to_csv(tmp_path / "*.csv")]
+    with accelerated() as entries:
+        found = written()
+    assert found == written() and entries[0].route == NATIVE
+
+
+@pytest.mark.parametrize("cell", ["word", "NA"])
+def test_errors_are_those_of_dask(tmp_path, cell):
+    (tmp_path / "a.csv").write_text("n\n" + "1\n" * 20 + cell)
     with accelerated(), pytest.raises(ValueError, match="Mismatched dtypes"):
-        dd.read_csv(tmp_path / "a.csv").n.sum().compute()
+        dd.read_csv(tmp_path / "a.csv").n.fillna(0).compute()
 
 
 def test_unknown_categories_are_those_of_each_partition(folder):

@@ -10,48 +10,66 @@ dd = pytest.importorskip("dask.dataframe")
 
 from accelerated import SOURCES, accelerated, assert_same, computed, write_sources  # noqa: E402
 
-NUMBERS = """df.n * df.k; df.y / df.n; df.n // df.k; df.n % 3; df.k ** 2; df.y ** 0.5; -df.n; df.x.abs(); df.x.round(1); df.x - df.x.mean()
-    df.n / df.n.max(); df.x.fillna(0); df.n.fillna(1); df.x.fillna(df.y); df.x.where(df.flag); df.n.where(df.k > 2, 0); df.n.mask(df.flag)
-    df.x.mask(df.s == "ab", df.y); df.n.clip(0, 4); df.n.clip(0.5); df.k.replace({1: 2, 2: 3}); df.x.replace(0.0, np.nan); df.y.astype(int)
-    df.id.astype("int8") * 3; df.n.astype(float); df.flag * 2; (df.city == "Oslo").astype(int); np.log(df.y); df.s.str.len(); df.t.dt.month
-    df.t.dt.year * 100 + df.t.dt.day; (df.t - df.t.min()).dt.days; dd.to_datetime(df.day).dt.dayofweek; df.k.map({1: 5, 2: 6}, meta=("k", "f8"))
-    df.city.map({"Oslo": 1, "Lima": 2, "Pune": 3}, meta=("city", "f8")); df.n.apply(lambda v: v * 0.5 if v > 2 else 0, meta=("n", "i8"))
-    df.city.apply(len, meta=("other", "f8")); df.apply(lambda row: row.y * row["k"], axis=1, meta=(None, "f8")); df.y.cumsum(); df.y.diff()
-    df.k.shift(1); df.y.rolling(3).mean(); df.x.add(df.n); df.x / df.x.std(); df.y.apply(lambda v: hash(v) % 5, meta=("y", "i8"))"""
-STRINGS = """df.s.str.upper(); df.s.str.strip(); df.s.str[:2]; df.s.str[3]; df.s.fillna("none"); df.city + "/" + df.s; df.n.astype(str)
-    df.s.str.replace("[a-c]", "_", regex=True); df.t.dt.strftime("%Y-%m"); df.t.dt.day_name(); df.s.where(df.flag, "no"); df.x.astype(str)
-    df.city.map({"Oslo": "north"}, meta=("city", "object")); df.x.apply(lambda v: "high" if v > 4 else "low", meta=("x", "object"))
-    df.s.map(lambda v: v[0], na_action="ignore", meta=("s", "object")); df.city.replace("Oslo", "Bergen"); df.t.dt.date; df.t.dt.floor("D")
-    df.city.astype("category"); df.city.astype(pd.CategoricalDtype(["Pune", "Oslo", "Lima"])); df.s == df.city"""
-MASKS = """df.x > 1; df.x != 2; df.s != "ab"; ~(df.s == "ab"); df.city == "Lima"; df.flag | (df.n > 2); df.s.isna() | df.flag; df.x.notnull()
-    df.k.isin([1, 2, 5]); ~df.s.isin(["ab"]); df.s.str.contains("b"); df.city.str.startswith("O"); df.t > "2024-02-10"; df.y.between(2, 9)
-    df.y > df.y.mean(); (df.s > "a") & (df.n != 0)"""
-STEPS = """df.assign(x=NUMBER); df.assign(n=NUMBER); df.assign(v=NUMBER); df.assign(s=STRING); df.assign(city=STRING); df.assign(flag=MASK)
-    df[MASK]; df[MASK]; df.loc[MASK]; df.dropna(); df.dropna(subset=["x"]); df.query("n > 0 and s != 'ab'"); df.reset_index(drop=True)
-    df.reset_index(); df.fillna({"x": 1, "s": "?"}); df.astype({"k": "float64"}); df.drop(columns="day"); df.repartition(npartitions=2)
-    df.rename(columns={"x": "y", "y": "x"}); df.partitions[-1]; df.sample(frac=0.8, random_state=1); df.map_partitions(lambda part: part[1:])
-    df.merge(zones, on="k"); df.merge(zones, on="k", how="left"); df.merge(zones.set_index("k"), left_on="k", right_index=True)
-    df.sort_values("id"); df.set_index("id", drop=False).rename_axis("key"); df.categorize(["city"]); df.assign(one=1, word="w")
+NUMBERS = """
+    df.n * df.k; df.y / df.n; df.n // df.k; df.n % 3; df.k ** 2; df.y ** 0.5; -df.n; df.x.abs(); df.x.round(1)
+    df.x - df.x.mean(); df.n / df.n.max(); df.x.fillna(0); df.n.fillna(1); df.x.fillna(df.y); df.x.where(df.flag)
+    df.n.where(df.k > 2, 0); df.n.mask(df.flag); df.x.mask(df.s == "ab", df.y); df.n.clip(0, 4); df.n.clip(0.5)
+    df.k.replace({1: 2, 2: 3}); df.x.replace(0.0, np.nan); df.y.astype(int); df.id.astype("int8") * 3; df.n.astype(float)
+    df.flag * 2; (df.city == "Oslo").astype(int); np.log(df.y); df.s.str.len(); df.t.dt.month
+    df.t.dt.year * 100 + df.t.dt.day; (df.t - df.t.min()).dt.days; dd.to_datetime(df.day).dt.dayofweek
+    df.k.map({1: 5, 2: 6}, meta=("k", "f8")); df.city.map({"Oslo": 1, "Lima": 2, "Pune": 3}, meta=("city", "f8"))
+    df.n.apply(lambda v: v * 0.5 if v > 2 else 0, meta=("n", "i8")); df.city.apply(len, meta=("other", "f8"))
+    df.apply(lambda row: row.y * row["k"], axis=1, meta=(None, "f8")); df.y.cumsum(); df.y.diff(); df.k.shift(1)
+    df.y.rolling(3).mean(); df.x.add(df.n); df.x / df.x.std(); df.y.apply(lambda v: hash(v) % 5, meta=("y", "i8"))"""
+STRINGS = """
+    df.s.str.upper(); df.s.str.strip(); df.s.str[:2]; df.s.str[3]; df.s.fillna("none"); df.city + "/" + df.s; df.n.astype(str)
+    df.s.str.replace("[a-c]", "_", regex=True); df.t.dt.strftime("%Y-%m"); df.t.dt.day_name(); df.s.where(df.flag, "no")
+    df.x.astype(str); df.city.map({"Oslo": "north"}, meta=("city", "object"))
+    df.x.apply(lambda v: "high" if v > 4 else "low", meta=("x", "object"))
+    df.s.map(lambda v: v[0], na_action="ignore", meta=("s", "object")); df.city.replace("Oslo", "Bergen"); df.t.dt.date
+    df.t.dt.floor("D"); df.city.astype("category"); df.city.astype(pd.CategoricalDtype(["Pune", "Oslo", "Lima"]))
+    df.s == df.city"""
+MASKS = """
+    df.x > 1; df.x != 2; df.s != "ab"; ~(df.s == "ab"); df.city == "Lima"; df.flag | (df.n > 2); df.s.isna() | df.flag
+    df.x.notnull(); df.k.isin([1, 2, 5]); ~df.s.isin(["ab"]); df.s.str.contains("b"); df.city.str.startswith("O")
+    df.t > "2024-02-10"; df.y.between(2, 9); df.y > df.y.mean(); (df.s > "a") & (df.n != 0)"""
+STEPS = """
+    df.assign(x=NUMBER); df.assign(n=NUMBER); df.assign(v=NUMBER); df.assign(s=STRING); df.assign(city=STRING)
+    df.assign(flag=MASK); df[MASK]; df[MASK]; df.loc[MASK]; df.dropna(); df.dropna(subset=["x"])
+    df.query("n > 0 and s != 'ab'"); df.reset_index(drop=True); df.reset_index(); df.fillna({"x": 1, "s": "?"})
+    df.astype({"k": "float64"}); df.drop(columns="day"); df.repartition(npartitions=2)
+    df.rename(columns={"x": "y", "y": "x"}); df.partitions[-1]; df.sample(frac=0.8, random_state=1)
+    df.map_partitions(lambda part: part[1:]); df.merge(zones, on="k"); df.merge(zones, on="k", how="left")
+    df.merge(zones.set_index("k"), left_on="k", right_index=True); df.sort_values("id")
+    df.set_index("id", drop=False).rename_axis("key"); df.categorize(["city"]); df.assign(one=1, word="w")
     dd.concat([df, df.assign(id=df.id + 1000)]); df.persist()"""
-ORDERED_ENDS = """df; df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max(); MASK.sum()
-    MASK.any(); MASK.mean(); df.x.std(); STRING.count(); STRING.nunique(); df.t.min(); df.city.max(); df[["n", "x"]].sum(); df.count(); df.isna().sum()
-    df.mean(numeric_only=True); df[["n", "y"]].std(); df[["x", "y"]] / df[["x", "y"]].max(); df.nlargest(4, "id"); df.id.nsmallest(3)
-    df.sort_values(["k", "id"], ascending=[False, True]).head(7); df.map_partitions(lambda part: f"{list(part.index)} {list(part.dtypes)}")
-    df.groupby("city", sort=True)[["x", "n"]].max(); df.groupby("k", sort=True).count().head(3); STRING.value_counts(sort=True)
-    df.groupby("s", sort=True).y.sum().reset_index().query("y > 100")"""
-OPEN_ENDS = """STRING.value_counts(); df.k.value_counts(normalize=True); df.s.value_counts(dropna=False); STRING.unique(); NUMBER.unique()
-    df[["k", "s"]].drop_duplicates(); df.drop_duplicates("k"); df.groupby("k").s.nunique(); df.groupby("city").x.median()
-    df.merge(df[["id", "y"]], on="id"); df.merge(zones, on="k", how="outer"); zones.merge(df[MASK], on="k", how="left")
-    df.merge(zones, left_on="n", right_on="size", how="right")
+ORDERED_ENDS = """
+    df; df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max()
+    MASK.sum(); MASK.any(); MASK.mean(); df.x.std(); STRING.count(); STRING.nunique(); df.t.min(); df.city.max()
+    df[["n", "x"]].sum(); df.count(); df.isna().sum(); df.mean(numeric_only=True); df[["n", "y"]].std()
+    df[["x", "y"]] / df[["x", "y"]].max(); df.nlargest(4, "id"); df.id.nsmallest(3)
+    df.sort_values(["k", "id"], ascending=[False, True]).head(7)
+    df.map_partitions(lambda part: f"{list(part.index)} {list(part.dtypes)}"); df.groupby("city", sort=True)[["x", "n"]].max()
+    df.groupby("k", sort=True).count().head(3); STRING.value_counts(sort=True)
+    df.groupby("s", sort=True).y.sum().reset_index().query("y > 100"); STRING.value_counts()
+    df.k.value_counts(normalize=True); df.s.value_counts(dropna=False); df[["k", "s"]].drop_duplicates()
+    df.drop_duplicates("k"); df.groupby("k").s.nunique(); df.groupby("city").x.median()
     df.groupby("city").apply(lambda group: (group.x * group.y).sum() / len(group), meta=("mean", "f8"))
-    df.groupby("k").x.sum(); df.groupby("s").n.mean(); df.groupby(STRING).size(); df.x.groupby(df.s).var(); df.groupby(["s", "k"]).y.std()
-    df.groupby(["s", "flag"]).agg({"x": ["min", "std", "mean"], "city": "count"}); df.groupby("s", dropna=False).n.sum().reset_index()
-    df.groupby("k").agg(total=("n", "sum"), last=("s", "last")); df.groupby(MASK).mean(numeric_only=True); df.groupby(["s", "k"]).y.mean()
-    df.groupby("city").flag.sum().apply(hash, meta=("flag", "i8")); df.groupby("s").k.nunique(); df.groupby("s").y.median()"""
+    df.groupby("k").x.sum(); df.groupby("s").n.mean(); df.groupby(STRING).size(); df.x.groupby(df.s).var()
+    df.groupby(["s", "k"]).y.std(); df.groupby(["s", "flag"]).agg({"x": ["min", "std", "mean"], "city": "count"})
+    df.groupby("s", dropna=False).n.sum().reset_index(); df.groupby("k").agg(total=("n", "sum"), last=("s", "last"))
+    df.groupby(MASK).mean(numeric_only=True); df.groupby(["s", "k"]).y.mean()
+    df.groupby("city").flag.sum().apply(hash, meta=("flag", "i8")); df.groupby("s").k.nunique(); df.groupby("s").y.median()
+    df.groupby("id").y.sum(split_out=2); df.groupby(["k", "n"]).size(); df.groupby("n").size().nlargest(3)
+    df.groupby("n").size().to_frame("rows").sort_values("rows"); df.groupby("n").y.max().head(4); df.groupby("n").agg({"y": ["median", "sum"]}); df.sort_values("k").head(5)
+    STRING.drop_duplicates()"""
+OPEN_ENDS = """
+    STRING.unique(); NUMBER.unique(); df.merge(df[["id", "y"]], on="id"); df.merge(zones, on="k", how="outer")
+    zones.merge(df[MASK], on="k", how="left"); df.merge(zones, left_on="n", right_on="size", how="right")"""
 
 
 def drawn(generator, forms):
-    form = generator.choice(forms.replace("\n", ";").split(";")).strip()
+    form = generator.choice(forms.strip().replace("\n", ";").split(";")).strip()
     for name, others in {"NUMBER": NUMBERS, "STRING": STRINGS, "MASK": MASKS}.items():
         form = form.replace(name, f"({drawn(generator, others)})") if name in form else form
     return form
@@ -60,8 +78,11 @@ def drawn(generator, forms):
 def check(seed, folder):
     """Returns the entries of the report, or None if Dask itself fails."""
     generator = random.Random(seed)
-    source, is_ordered = generator.choice(list(SOURCES)), generator.random() < 0.65
+    source, is_ordered = generator.choice(list(SOURCES)), generator.random() < 0.9
     lines = [*(drawn(generator, STEPS) for _ in range(generator.randrange(3))), drawn(generator, ORDERED_ENDS if is_ordered else OPEN_ENDS)]
+
+    # Groups follow the partitions of a sort, which cdask does not know.
+    is_ordered &= not any(word in line for line in lines[:-1] for word in ("sort_values", 'set_index("id"')) or "groupby" not in lines[-1]
 
     def program():
         names = {"dd": dd, "np": np, "pd": pd, "df": SOURCES[source](folder)}

@@ -30,7 +30,7 @@ def main() -> None:
         return
     if not (sys.flags.isolated or getattr(sys.flags, "safe_path", False)):
         sys.path[0] = os.path.dirname(os.path.realpath(command[0]))
-    runpy.run_path(os.path.abspath(command[0]), run_name="__main__")
+    runpy.run_path(command[0], run_name="__main__")
 
 
 if __name__ == "__main__":

@@ -89,7 +89,7 @@ def matched(lazy: Any, meta: Any) -> Any:
 
 def finished_column(column: Any, dtype: Any) -> Any:
     if has_unknown_categories(dtype):  # which are those that the partition has
-        return column.astype("category")
+        return column.astype(pd.CategoricalDtype(ordered=dtype.ordered))
     if isinstance(dtype, pd.CategoricalDtype):  # astype() would keep another order of the same categories
         return type(column)(pd.Categorical(column, dtype=dtype), *column.axes if isinstance(column, pd.Series) else (), name=column.name)
     return column if column.dtype == dtype or cannot_be_missing(dtype) and column.hasnans else column.astype(dtype)
@@ -104,6 +104,8 @@ def finished_index(index: pd.Index, like: pd.Index) -> pd.Index:
 def finished(result: Any, meta: Any, renumbers: bool) -> Any:
     """A native result or partition as Dask has it. The engine does not tell all of pandas' storages apart, such as Arrow's."""
     if not isinstance(result, (pd.DataFrame, pd.Series)):
+        if result is None or type(result) is float and np.isnan(result):
+            return np.float64("nan")
         if pd.isna(result) or not isinstance(meta, (int, float, np.number, np.bool_)):
             return result
         return type(meta)(result) if np.asarray(meta).dtype.kind == np.asarray(result).dtype.kind else result

@@ -46,6 +46,7 @@ def plan_of(entry: Entry, collections: Sequence[Any], options: dict[str, Any]) -
     """None: all is left to Dask."""
     with attempt(entry):
         need(all(map(is_frame, collections)), "not all of the collections are dataframes")
+        need(all(type(one).__module__.startswith("dask.") for one in collections), "it is another library's subclass")
         from ._plan import Plan
         from ._schedulers import place_of
         return Plan(collections, place_of(collections, options), entry)
@@ -89,10 +90,11 @@ def compute(report: Report, original: Any, *args: Any, **options: Any) -> Any:
     return repack(results)
 
 
-def persisted(report: Report, collections: Sequence[Any], options: dict[str, Any], persist: Callable[..., Any]) -> Any:
+def persisted(report: Report, collections: Sequence[Any], options: dict[str, Any], persist: Callable[..., Any],
+              is_method: bool = False) -> Any:
     with report.entry("persist") as entry:
         plan = plan_of(entry, collections, options)
-        prepared = plan.partitions() if plan else collections
+        prepared = plan.partitions(is_method) if plan else collections
         with paused():
             made = persist(*prepared)
         if plan:
@@ -112,7 +114,7 @@ def persist(report: Report, original: Any, *args: Any, **options: Any) -> Any:
 
 def persist_frame(report: Report, original: Any, frame: Any, *args: Any, **options: Any) -> Any:
     """It would fuse the steps before it calls dask.persist()."""
-    return persisted(report, [frame], options, lambda one: [original(one, *args, **options)])[0]
+    return persisted(report, [frame], options, lambda one: [original(one, *args, **options)], is_method=True)[0]
 
 
 def on_client(report: Report, original: Any, client: Any, collections: Any, *args: Any, **options: Any) -> Any:
@@ -139,7 +141,7 @@ def write(report: Report, original: Any, df: Any, *args: Any, **kwargs: Any) -> 
             entry.reasons.append("with compute=False, the scheduler is not known yet")
         elif plan := plan_of(entry, [df], options):
             from ._writing import written_natively
-            [df] = plan.partitions()
+            [df] = plan.partitions(is_method=True)
             with attempt(entry, f"{entry.verb}: "):
                 need(entry.verb == "to_csv", "it has no native rule")
                 return written_natively(plan, given)

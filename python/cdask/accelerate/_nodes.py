@@ -3,6 +3,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from dask.base import tokenize
 from dask.dataframe.dask_expr._expr import Expr
 from dask.dataframe.dask_expr.io import FromGraph
 
@@ -22,7 +23,7 @@ class Aggregated(Expr):  # type: ignore[misc]
 
     @classmethod
     def of(cls, node: Any) -> Aggregated:
-        return cls((node,), _determ_token=node.deterministic_token)
+        return cls((node,), _determ_token=tokenize("hidden", node._name))
 
     @property
     def node(self) -> Any:

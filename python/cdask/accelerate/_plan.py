@@ -21,20 +21,20 @@ from ._dtypes import finished
 from ._nodes import Aggregated, from_tasks
 from ._report import Entry
 from ._schedulers import Place
-from ._translator import Gain, Index, Native, Translator, class_of, inputs_first, single
+from ._translator import Index, Native, Order, Translator, class_of, inputs_first, single
 
 Leaves = list[tuple[Any, Native]]  # the topmost native nodes
 
 
 def has_dasks_partitions(native: Native | None) -> bool:
-    return bool(native and native.bounds and native.index is not Index.OTHER and (native.is_single or not native.has_mixed_dtypes))
+    return bool(native and native.bounds and native.index is not Index.OTHER and native.order is not Order.OTHER
+                and (native.is_single or not native.has_mixed_dtypes))
 
 
 def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> list[Any]:
     def is_hidden(node: Any) -> bool:
         native = translator.natives.get(node._name)
-        return bool(isinstance(node, ApplyConcatApply) and native and native.index is Index.SAME and native.gain
-                    and (native.is_single or node.npartitions == 1))
+        return bool(isinstance(node, ApplyConcatApply) and native and native.is_exact and native.pays and native.is_single)
 
     made: dict[str, Any] = {}
     for node in inputs_first(roots, is_hidden):
@@ -43,6 +43,12 @@ def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> li
         elif any(one._name in made for one in node.dependencies()):
             made[node._name] = type(node)(*(made.get(one._name, one) if isinstance(one, Expr) else one for one in node.operands))
     return [made.get(root._name, root) for root in roots]
+
+
+def partly_needed(roots: Sequence[Any]) -> set[str]:
+    """The nodes of which Dask may compute only some partitions, as for head(). Their doubts would read them all."""
+    return {node._name for node in inputs_first([one for one in inputs_first(roots) if class_of(one) == "_expr.Partitions"],
+                                                lambda node: class_of(node).startswith(("_shuffle.", "_reductions.")))}
 
 
 def culled(tasks: dict[Any, Any], keys: Sequence[Any]) -> dict[Any, Any]:
@@ -76,9 +82,9 @@ class Plan:
         roots = self.tuned([root.finalize_compute() for root in self.roots])
         return self.whole(roots, is_optimized=True) or self.mixed(roots, self.translator)
 
-    def partitions(self) -> Sequence[Any]:
-        """For each collection one with the same partitions."""
-        roots = self.tuned(self.roots)
+    def partitions(self, is_method: bool) -> Sequence[Any]:
+        """For each collection one with the same partitions. A method optimizes its dataframe alone, which merges fewer files."""
+        roots = [optimize_until(self.roots[0], "tuned-logical")] if is_method else self.tuned(self.roots)
         return self.mixed(roots, Translator(roots, self.answers, True))
 
     def note_persisted(self, collections: Sequence[Any]) -> None:
@@ -94,7 +100,7 @@ class Plan:
         """None: Dask has to compute a part."""
         def choose(translator: Translator) -> Leaves:
             leaves = [(root, native) for root in roots if (native := translator.natives.get(root._name))
-                      and native.gain and native.index is Index.SAME and not native.is_final]
+                      and native.pays and native.is_exact]
             return leaves if len(leaves) == len(roots) else []
 
         leaves = self.settle(roots, is_optimized, choose, lambda node: not self.place.needs_graph)
@@ -110,12 +116,13 @@ class Plan:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
         hidden = roots if self.has_failed else with_hidden_aggregations(roots, logical)
         roots = _ExprSequence(*hidden).lower_completely().simplify().operands
+        partial = partly_needed(roots)
 
         def choose(translator: Translator) -> Leaves:
             def is_leaf(node: Any) -> bool:
                 native = translator.natives.get(node._name)
-                return bool(native and has_dasks_partitions(native) and (native.gain is Gain.MUCH or type(node) is Aggregated)
-                            and len(native.bounds or ()) == node.npartitions + 1)
+                return bool(native and has_dasks_partitions(native) and (native.pays or type(node) is Aggregated)
+                            and len(native.bounds or ()) == node.npartitions + 1 and not (native.doubts and node._name in partial))
             return [(node, translator.natives[node._name]) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
 
         is_local = self.place.client is None and not self.place.needs_graph
@@ -125,7 +132,7 @@ class Plan:
         self.entry.is_whole, self.entry.native = all(self.native_roots), _rules.steps_of([node for node, _ in leaves])
         if not self.entry.is_whole and not self.has_failed:
             self.entry.reasons += _rules.reasons_of(logical) or [
-                "only Dask's tasks give its partitions, index or categories" if leaves else "native steps would not be faster"]
+                "only Dask's tasks give its partitions, index or categories" if leaves else _rules.NO_GAIN]
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
         tasks = self.leaf_tasks(leaves)
@@ -177,7 +184,8 @@ class Plan:
             tasks.update((key, Alias(key, (name, key[1]))) for key in node.__dask_keys__())
         return tasks | {(name, 0): DataNode((name, 0), value) for name, value in self.values.items()}
 
-    @staticmethod
-    def collection(tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:
-        name = f"{key_split(root._name)}-{uuid.uuid4().hex}"
+    def collection(self, tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:
+        """On a cluster its name is repeatable, so that a second persist() finds the results of the first."""
+        token = uuid.uuid4().hex if self.place.client is None else dask.base.tokenize(root._name, self.place.client.id)
+        name = f"{key_split(root._name)}-{token}"
         return new_collection(from_tasks(culled(tasks, keys), root._meta, divisions, keys, name))

@@ -25,10 +25,12 @@ class Index(enum.Enum):
     OTHER = enum.auto()
 
 
-class Gain(enum.IntEnum):
-    NONE = 0
-    SOME = 1  # less than it costs to hand the rows back to Dask's tasks
-    MUCH = 2
+class Order(enum.IntEnum):
+    """How the order of the native rows relates to Dask's."""
+
+    SAME = enum.auto()
+    RANDOM = enum.auto()  # Dask shuffles them, and its own runs differ
+    OTHER = enum.auto()
 
 
 @dataclasses.dataclass
@@ -38,17 +40,23 @@ class Native:
     lazy: Any
     bounds: tuple[int, ...] | None  # Dask's partition i is lazy.partitions[bounds[i]:bounds[i + 1]]. None: it has others
     index: Index = Index.SAME
-    is_order_open: bool = False  # Dask promises no order, and so no row numbers either
+    order: Order = Order.SAME
+    has_open_numbers: bool = False  # Dask promises no order, and so the numbers that reset_index() gives may differ
     meta: Any = None  # what Dask really computes, which is not always its `_meta`. None: the translator finds out
     is_final: bool = False  # only _dtypes.finished() gives it Dask's dtypes, so no native step may follow
     # The translator adds what the inputs have:
-    gain: Gain = Gain.NONE
+    pays: bool = False  # a step gains more than it costs to convert pandas objects
     has_mixed_dtypes: bool = False  # Dask has integers in some partitions of a column that has floats here
     doubts: dict[Any, Any] = dataclasses.field(default_factory=dict)  # see Translator.occurs()
 
     @property
     def is_single(self) -> bool:
         return self.bounds is not None and len(self.bounds) == 2
+
+    @property
+    def is_exact(self) -> bool:
+        """Whether computing it gives Dask's result."""
+        return self.index is Index.SAME and self.order is not Order.OTHER and not self.is_final
 
     @property
     def has_rows(self) -> bool:
@@ -65,7 +73,7 @@ class Native:
 
     def with_columns(self, lazy: Any, **facts: Any) -> Native:
         """Other values for the same rows."""
-        return Native(lazy, **{"bounds": self.bounds, "index": self.index, "is_order_open": self.is_order_open, **facts})
+        return dataclasses.replace(Native(lazy, self.bounds, self.index, self.order, self.has_open_numbers), **facts)
 
     def with_rows(self, lazy: Any, **facts: Any) -> Native:
         """Some of the rows, or the same in another order."""
@@ -78,12 +86,12 @@ def single(lazy: Any, is_single: bool = True) -> tuple[int, ...] | None:
 
 
 Rule = Callable[["Translator", Any], Native]
-RULES: dict[str, tuple[Rule, Gain]] = {}
+RULES: dict[str, tuple[Rule, bool]] = {}
 
 
-def rule(module: str, classes: str, gain: Gain) -> Callable[[Rule], Rule]:
+def rule(module: str, classes: str, *, pays: bool = False) -> Callable[[Rule], Rule]:
     def register(function: Rule) -> Rule:
-        RULES.update({f"{module}.{name}": (function, gain) for name in classes.split()})
+        RULES.update({f"{module}.{name}": (function, pays) for name in classes.split()})
         return function
     return register
 
@@ -141,7 +149,7 @@ class Translator:
 
     def translate(self, node: Any) -> Native:
         need(class_of(node) in RULES, "it has no native rule")
-        function, gain = RULES[class_of(node)]
+        function, pays = RULES[class_of(node)]
         self.node = node
         self.used: dict[str, Native] = {}
         self.doubts: dict[Any, Any] = {}
@@ -152,9 +160,9 @@ class Translator:
             made.meta = node._meta
         if made.has_rows and not made.is_final:
             made.lazy = matched(made.lazy, made.meta)
-        made.gain, made.doubts = max(gain, made.gain), made.doubts | self.doubts
+        made.pays, made.doubts = pays, made.doubts | self.doubts
         for one in self.used.values():
-            made.gain = max(made.gain, one.gain)
+            made.pays |= one.pays
             made.has_mixed_dtypes |= one.has_mixed_dtypes
             made.doubts |= one.doubts
         return made
@@ -191,11 +199,11 @@ class Translator:
             return self.node._meta
         return type(self.node)(*map(real, self.node.operands))._meta
 
-    def occurs(self, mask: Any) -> bool:
+    def occurs(self, mask: Any, *, is_of_result: bool = False) -> bool:
         """Whether any row of a lazy mask is true, where Dask's dtypes or values depend on that. It is taken to be false until the
         plan has computed it. If it turns out true, the plan translates again."""
-        need(self.is_optimized, "Dask's optimizer decides which rows get here")
-        key = (self.node._name, len(self.doubts))
+        need(self.is_optimized or is_of_result, "Dask's optimizer decides which rows get here")
+        key = (self.node._name, self.is_optimized, len(self.doubts))
         self.doubts[key] = mask
         return self.answers.get(key, False)
 

@@ -11,9 +11,10 @@ from . import _accessors, _aggregates, _casts, _columns, _functions, _joins, _op
 from ._in_memory import note_persisted
 from ._text_files import is_opaque
 
-__all__ = ["check_sources", "may_skip_optimizer", "note_persisted", "reasons_of", "steps_of"]
+__all__ = ["NO_GAIN", "check_sources", "may_skip_optimizer", "note_persisted", "reasons_of", "steps_of"]
 
 ARGUMENTS = ("_expr._DelayedExpr", "_expr.DelayedsExpr")  # which the rules of their consumers look into
+NO_GAIN = "the rows are in memory, and native steps would not be faster"
 UNLISTED = (*ARGUMENTS, "_expr.Projection", "_expr.ArrowStringConversion", "_repartition.Repartition", "_expr.Index")
 
 
@@ -26,6 +27,7 @@ def check_sources(nodes: Sequence[Any]) -> None:
     sources = sources_among(nodes)
     need(any(class_of(node) in RULES and not is_opaque(node) for node in sources),
          f"{', '.join(dict.fromkeys(map(name_of, sources)))}: only running it shows its dtypes")
+    need(any(type(node) is Aggregated or RULES.get(class_of(node), (None, False))[1] for node in nodes), NO_GAIN)
 
 
 def may_skip_optimizer(nodes: Sequence[Any]) -> bool:

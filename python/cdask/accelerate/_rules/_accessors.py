@@ -7,7 +7,7 @@ import numpy as np
 
 from .._declined import need
 from .._dtypes import cannot_be_missing
-from .._translator import Gain, Native, Translator, rule
+from .._translator import Native, Translator, rule
 from ._casts import with_floats
 
 KINDS = {"str": "s", "dt": "Mm", "cat": "c"}
@@ -21,7 +21,7 @@ MEMBERS = {
     "cat": ["codes"]}
 
 
-@rule("_accessor", "PropertyMap FunctionMap", Gain.SOME)
+@rule("_accessor", "PropertyMap FunctionMap", pays=True)
 def member(translator: Translator, node: Any) -> Native:
     accessor, name = node.accessor, node.attr
     need(name in MEMBERS.get(accessor, ()), "it has no native rule")
@@ -37,5 +37,5 @@ def member(translator: Translator, node: Any) -> Native:
         need(not translator.has_nulls(rows.lazy), "its input has missing values")
     elif accessor != "cat" and lazy.dtype.kind == "i" and cannot_be_missing(lazy.dtype):
         made.meta = rows.meta.astype(lazy.dtype) if accessor == "str" else meta
-        return with_floats(made, [meta.name] if translator.has_nulls(rows.lazy) else [])
+        return with_floats(translator, made, [meta.name] if translator.has_nulls(rows.lazy) else [])
     return made

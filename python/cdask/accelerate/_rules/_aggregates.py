@@ -8,30 +8,36 @@ import numpy as np
 import pandas as pd
 
 from ..._for_dask._dask_api import Expr
+from ...dataframe import Series
+from ...dataframe._calls._same_rows import columns_of
+from ...dataframe._expression._index_levels import levels_of
 from ...dataframe._groups._group_translation import reduced_natively
 from .._declined import Declined, need
 from .._dtypes import dtypes_of, kind_of
 from .._nodes import Aggregated
-from .._translator import Gain, Index, Native, Translator, class_of, rule, single
+from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import OTHER_INDEX, numbering
+from ._order import in_dasks_order, need_order, with_partition_numbers
 from ._rows import check_keys
 
 ANY = "biufsMmcd"
 KINDS = {"sum": "biuf", "mean": "biuf", "var": "if", "std": "if", "median": "if", "min": "biufsMm", "max": "biufsMm", "any": "b",
          "all": "b", "count": ANY, "size": ANY, "nunique": "biufsMm", "first": "biufsMm", "last": "biufsMm"}
+# Dask keeps groups in the order in which they appear. All but these first sort the groups of each partition.
+IN_ORDER_OF_ROWS = ("GroupbyAggregation", "NUnique")
 
 
-@rule(Aggregated.__module__, "Aggregated", Gain.NONE)
+@rule(Aggregated.__module__, "Aggregated")
 def hidden(translator: Translator, node: Any) -> Native:
     """The steps that follow have few rows, and gain nothing."""
     made = Translator([node.node], translator.answers, True).natives.get(node.node._name)
     if made is None:
         raise Declined
-    return dataclasses.replace(made, bounds=single(made.lazy), gain=Gain.NONE)
+    return dataclasses.replace(made, bounds=single(made.lazy))
 
 
-@rule("_reductions", "Sum Mean Var Min Max Any All Count", Gain.MUCH)
+@rule("_reductions", "Sum Mean Var Min Max Any All Count")
 def reduce(translator: Translator, node: Any) -> Native:
     name, rows = type(node).__name__.lower(), translator.rows(node.frame)
     need_defaults(options_of(node, "skipna"), skipna=True)
@@ -44,25 +50,23 @@ def reduce(translator: Translator, node: Any) -> Native:
     return Native(getattr(lazy, name)(**options_of(node, "ddof")), (0, 1), meta=meta)
 
 
-@rule("_reductions", "Len", Gain.NONE)
+@rule("_reductions", "Len")
 def length(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame.frame if class_of(node.frame) == "_expr.Index" else node.frame)
     return Native(rows.lazy.shape[0], (0, 1), meta=0)
 
 
-def has_one_partition(node: Any, rows: Native) -> bool:
-    """Whether Dask certainly gives the result one. Asking Dask could make it compute the divisions of a sort."""
-    count = options_of(node, "split_out").get("split_out")
-    if callable(count) and rows.bounds:
-        count = count(len(rows.bounds) - 1)
-    return bool(options_of(node, "sort").get("sort")) or (rows.is_single if count is True or count is None else count == 1)
+def by_keys(translator: Translator, node: Any, lazy: Any, **facts: Any) -> Native:
+    if options_of(node, "sort").get("sort"):
+        return Native(lazy, single(lazy), **facts)
+    return in_dasks_order(translator, node, lazy, lambda: levels_of(lazy), **facts)
 
 
 def check_name(node: Any, rows: Native) -> None:
     need(rows.meta.ndim == 2 or rows.meta.name == node._meta.name, "the meta of its input has another name than the partitions")
 
 
-@rule("_reductions", "ValueCounts", Gain.MUCH)
+@rule("_reductions", "ValueCounts", pays=True)
 def value_counts(translator: Translator, node: Any) -> Native:
     """Dask sorts each partition of the counts by value."""
     rows = translator.rows(node.frame, "biufsMm")
@@ -72,19 +76,20 @@ def value_counts(translator: Translator, node: Any) -> Native:
         lazy = lazy / lazy.sum()
     if node.sort:
         lazy = lazy.sort_values(ascending=node.ascending)
-    is_single = has_one_partition(node, rows)
-    return Native(lazy, single(lazy, is_single), is_order_open=not is_single)
+    return by_keys(translator, node, lazy)
 
 
-@rule("_reductions", "Unique DropDuplicates", Gain.MUCH)
+@rule("_reductions", "Unique DropDuplicates", pays=True)
 def distinct(translator: Translator, node: Any) -> Native:
     rows, options = translator.rows(node.frame), options_of(node, "subset", "keep")
     check_name(node.frame, rows)
-    check_keys(rows, listed(options["subset"]) if "subset" in options else rows.lazy._names())
-    lazy, is_single = rows.lazy.drop_duplicates(**options), has_one_partition(node, rows)
-    made = rows.with_rows(lazy, bounds=single(lazy, is_single), is_order_open=rows.is_order_open or not is_single)
+    check_keys(rows, keys := listed(options["subset"]) if "subset" in options else rows.lazy._names())
+    need_order(rows)
+    lazy = rows.lazy.drop_duplicates(**options)
+    made = in_dasks_order(translator, node, lazy, lambda: columns_of(lazy[keys] if lazy.ndim == 2 else lazy),
+                          index=rows.with_rows(lazy).index, order=rows.order)
     if options_of(node, "ignore_index").get("ignore_index", True):
-        return made.with_columns(lazy.reset_index(drop=True), index=numbering(translator, made))
+        return made.with_columns(made.lazy.reset_index(drop=True), index=numbering(translator, made))
     return made
 
 
@@ -108,7 +113,15 @@ def groups_of(translator: Translator, node: Any, rows: Native) -> tuple[Any, dic
     keys = [key_of(translator, rows, one, node.observed) for one in node.by]
     # Dask's mean and variance pass the default None to pandas, which then keeps the group of missing keys.
     dropna = bool(getattr(node, "chunk_kwargs", {}).get("dropna", node.dropna is not False))
-    groups = rows.lazy.groupby(keys if len(keys) > 1 else keys[0], dropna=dropna, observed=True)
+    lazy, numbers = rows.lazy, None
+    is_sorted = not translator.is_optimized or rows.order is not Order.SAME or "sort" not in node._parameters or bool(node.sort)
+    if not is_sorted and type(node).__name__ not in IN_ORDER_OF_ROWS and not (is_sorted := rows.is_single):
+        if rows.bounds is None:
+            raise Declined("the order of its groups follows Dask's partitions")
+        lazy, *columns, numbers = with_partition_numbers(rows.bounds, [lazy, *(one for one in keys if isinstance(one, Series))])
+        keys = [columns.pop(0) if isinstance(one, Series) else one for one in keys]
+    groups = lazy.groupby(keys if len(keys) > 1 else keys[0], dropna=dropna, observed=True, sort=is_sorted)
+    groups = groups if numbers is None else groups._with(positions=numbers)
     kinds = dict(zip(rows.lazy._names(), map(kind_of, rows.lazy._types()), strict=True))
     chosen = options_of(node, "_slice").get("_slice")
     if rows.ndim == 1:
@@ -118,8 +131,14 @@ def groups_of(translator: Translator, node: Any, rows: Native) -> tuple[Any, dic
     return groups[chosen], {label: kinds[label] for label in listed(chosen)}
 
 
-def aggregated(translator: Translator, node: Any, rows: Native, lazy: Any) -> Native:
-    """Dask's groups are sorted only if the first partition has them all."""
+def check_aggregation(rows: Native, name: Any, kinds: set[str]) -> None:
+    need(isinstance(name, str) and name in KINDS, f"the aggregation {getattr(name, '__name__', name)}")
+    need(kinds <= set(KINDS[name]), OTHER_DTYPES)
+    if name in ("first", "last"):
+        need_order(rows)
+
+
+def aggregated(translator: Translator, node: Any, lazy: Any) -> Native:
     meta, casts = translator.meta(), {}
     for label, own, dasks in zip(lazy._names(), lazy._types(), dtypes_of(meta), strict=True):
         if own == "Int64" and dasks == np.int64:  # a count of strings
@@ -133,10 +152,10 @@ def aggregated(translator: Translator, node: Any, rows: Native, lazy: Any) -> Na
                 lazy = lazy._assigned({label: sums}) if lazy.ndim == 2 else sums
     if casts:
         lazy = lazy.astype(casts if lazy.ndim == 2 else casts[lazy._names()[0]])
-    return Native(lazy, single(lazy, has_one_partition(node, rows)), is_order_open=not node.sort, meta=meta)
+    return by_keys(translator, node, lazy, meta=meta)
 
 
-@rule("_groupby", "Sum Min Max First Last Count Size Mean Var Std NUnique", Gain.MUCH)
+@rule("_groupby", "Sum Min Max First Last Count Size Mean Var Std NUnique", pays=True)
 def aggregate_groups(translator: Translator, node: Any) -> Native:
     name, rows = type(node).__name__.lower(), translator.rows(node.frame)
     groups, kinds = groups_of(translator, node, rows)
@@ -146,31 +165,31 @@ def aggregate_groups(translator: Translator, node: Any) -> Native:
     if node._meta.ndim == 2 and rows.ndim == 2:  # Dask's `_meta` says which columns are numeric
         labels = translator.meta().columns.tolist()
         groups, kinds = groups if labels == list(kinds) else groups[labels], {label: kinds[label] for label in labels}
-    need(set(kinds.values()) <= set(KINDS[name]), OTHER_DTYPES)
+    check_aggregation(rows, name, set(kinds.values()))
+    need(name != "nunique" or node.dropna is not False, "the option dropna")
     lazy = getattr(groups, name)(**options_of(node, "ddof"))
-    return aggregated(translator, node, rows, lazy.to_frame(node.columns[0]) if lazy.ndim < node._meta.ndim else lazy)
+    return aggregated(translator, node, lazy.to_frame(node.columns[0]) if lazy.ndim < node._meta.ndim else lazy)
 
 
-@rule("_groupby", "GroupbyAggregation", Gain.MUCH)
+@rule("_groupby", "GroupbyAggregation", pays=True)
 def aggregate_by_names(translator: Translator, node: Any) -> Native:
     rows, asked = translator.rows(node.frame), node.arg
     groups, kinds = groups_of(translator, node, rows)
     for label, names in asked.items() if isinstance(asked, dict) else dict.fromkeys(kinds, asked).items():
         for name in listed(names):
-            need(isinstance(name, str) and name in KINDS, f"the aggregation {getattr(name, '__name__', name)}")
-            need((kinds.get(label) or kind_of(rows.lazy[label]._types()[0])) in KINDS[name], OTHER_DTYPES)
-    return aggregated(translator, node, rows, groups.agg(dict(asked) if isinstance(asked, dict) else asked))
+            check_aggregation(rows, name, {kinds.get(label) or kind_of(rows.lazy[label]._types()[0])})
+    return aggregated(translator, node, groups.agg(dict(asked) if isinstance(asked, dict) else asked))
 
 
-@rule("_groupby", "Median", Gain.MUCH)
+@rule("_groupby", "Median", pays=True)
 def median_of_groups(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     groups, kinds = groups_of(translator, node, rows)
-    need(set(kinds.values()) <= set(KINDS["median"]), OTHER_DTYPES)
-    return Native(groups.median(), None, is_order_open=True)
+    check_aggregation(rows, "median", set(kinds.values()))
+    return by_keys(translator, node, groups.median())
 
 
-@rule("_groupby", "GroupByApply", Gain.MUCH)
+@rule("_groupby", "GroupByApply", pays=True)
 def apply_to_groups(translator: Translator, node: Any) -> Native:
     """A function that aggregates each group to a number."""
     rows, kwargs = translator.rows(node.frame), dict(node.operand("kwargs"))
@@ -181,4 +200,4 @@ def apply_to_groups(translator: Translator, node: Any) -> Native:
     need(lazy is not None and lazy.ndim == 1 and lazy.dtype == node._meta.dtype, "it calls a function with each group")
     keys = [translator.of(one).meta if isinstance(one, Expr) else one for one in node.by]
     meta = rows.meta.groupby(keys, observed=True).size().astype(lazy.dtype).rename(node._meta.name)
-    return Native(lazy, None, is_order_open=True, meta=meta)
+    return by_keys(translator, node, lazy, meta=meta)

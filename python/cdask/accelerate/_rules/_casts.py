@@ -12,17 +12,19 @@ from ... import dataframe as dd
 from ...dataframe._calls._same_rows import columns_of
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, is_supported, kind_of
-from .._translator import Gain, Native, Translator, rule
+from .._translator import Native, Translator, rule
 from ._arguments import OTHER_DTYPES, need_defaults
 
 
-def with_floats(made: Native, labels: list[Any]) -> Native:
+def with_floats(translator: Translator, made: Native, labels: list[Any]) -> Native:
     """pandas has floats for these columns of integers, in the partitions where they have missing values."""
     if not labels:
         return made
     is_frame = made.meta.ndim == 2
     need(all(dtype.kind in "iu" for dtype in dtypes_of(made.meta[labels] if is_frame else made.meta)),
          "a column of bools has missing values")
+    for column in columns_of(made.lazy[labels] if is_frame else made.lazy) if not made.is_single else ():
+        need(not translator.occurs(column.astype("float64").abs() >= 2**53), "Dask rounds large integers only in some partitions")
     dtypes = dict.fromkeys(labels, "float64") if is_frame else "float64"
     return dataclasses.replace(made, lazy=made.lazy.astype(dtypes), meta=made.meta.astype(dtypes), has_mixed_dtypes=not made.is_single)
 
@@ -47,8 +49,8 @@ def cast(translator: Translator, rows: Native, column: Any, dtype: Any) -> Any:
     return made
 
 
-@rule("_expr", "AsType", Gain.SOME)
-@rule("_categorical", "Categorize", Gain.SOME)
+@rule("_expr", "AsType")
+@rule("_categorical", "Categorize")
 def astype(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     meta, lazy = translator.meta(), rows.lazy.copy()
@@ -62,7 +64,7 @@ def astype(translator: Translator, node: Any) -> Native:
     return rows.with_columns(lazy, meta=meta)
 
 
-@rule("_expr", "ArrowStringConversion", Gain.NONE)
+@rule("_expr", "ArrowStringConversion")
 def with_arrow_strings(translator: Translator, node: Any) -> Native:
     """The translator casts strings to what `meta` says."""
     rows = translator.rows(node.frame)
@@ -86,7 +88,7 @@ def parsed_times(translator: Translator, strings: Any, form: str | None, dayfirs
     return made
 
 
-@rule("_expr", "ToDatetime", Gain.MUCH)
+@rule("_expr", "ToDatetime", pays=True)
 def to_datetime(translator: Translator, node: Any) -> Native:
     rows, options = translator.rows(node.frame, "sM"), dict(node.operand("kwargs") or {})
     form, dayfirst = options.pop("format", None), options.pop("dayfirst", False)

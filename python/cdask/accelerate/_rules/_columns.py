@@ -5,21 +5,21 @@ from typing import Any
 
 from .._declined import need
 from .._dtypes import kind_of
-from .._translator import Gain, Index, Native, Translator, rule
+from .._translator import Index, Native, Translator, rule
 from ._arguments import operand
 from ._files import selected
 
 OTHER_INDEX = "only Dask's tasks give the index of its input"
 
 
-@rule("_expr", "Projection Drop", Gain.NONE)
+@rule("_expr", "Projection Drop")
 def select(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need(rows.ndim == 2, "it selects rows of a series")
     return rows.with_columns(selected(rows.lazy, node._meta))
 
 
-@rule("_expr", "RenameFrame ColumnsSetter AddPrefix AddSuffix", Gain.NONE)
+@rule("_expr", "RenameFrame ColumnsSetter AddPrefix AddSuffix")
 def rename(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     lazy = rows.lazy.copy()
@@ -27,7 +27,7 @@ def rename(translator: Translator, node: Any) -> Native:
     return rows.with_columns(lazy)
 
 
-@rule("_expr", "RenameSeries ClearDivisions _DeepCopy", Gain.NONE)
+@rule("_expr", "RenameSeries ClearDivisions _DeepCopy")
 def same_values(translator: Translator, node: Any) -> Native:
     """The translator gives a series the name of `meta`."""
     need(all(isinstance(one, (str, int, type(None))) for one in node.operands[1:]), "it changes the index")
@@ -35,19 +35,19 @@ def same_values(translator: Translator, node: Any) -> Native:
     return rows.with_columns(rows.lazy)
 
 
-@rule("_expr", "RenameAxis", Gain.NONE)
+@rule("_expr", "RenameAxis")
 def rename_axis(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     return rows.with_columns(rows.lazy.rename_axis(list(translator.meta().index.names)))
 
 
-@rule("_expr", "ToFrame", Gain.NONE)
+@rule("_expr", "ToFrame")
 def to_frame(translator: Translator, node: Any) -> Native:
     rows = translator.of(node.frame)
     return rows.with_columns(rows.lazy.to_frame(translator.meta().columns[0]))
 
 
-@rule("_expr", "Assign", Gain.NONE)
+@rule("_expr", "Assign")
 def assign(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     lazy = rows.lazy.copy()
@@ -59,12 +59,12 @@ def assign(translator: Translator, node: Any) -> Native:
 
 def numbering(translator: Translator, rows: Native) -> Index:
     """The index of rows that Dask numbers in each partition, and cdask across all. Dask's optimizer may filter them first."""
-    if rows.is_order_open and (rows.bounds is None or rows.is_single):
+    if rows.has_open_numbers and (rows.bounds is None or rows.is_single):
         return Index.SAME
     return Index.OTHER if not translator.is_optimized else Index.SAME if rows.is_single else Index.RENUMBERED
 
 
-@rule("_expr", "ResetIndex", Gain.NONE)
+@rule("_expr", "ResetIndex")
 def reset_index(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need(node.drop or rows.index is Index.SAME, OTHER_INDEX)
@@ -86,7 +86,7 @@ def with_index(rows: Native, lazy: Any, label: Any, drop: bool) -> Any:
     return lazy.set_index(label, drop=drop, sort=False)
 
 
-@rule("_shuffle", "SetIndexBlockwise", Gain.NONE)
+@rule("_shuffle", "SetIndexBlockwise")
 def set_index_in_place(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need(not node.append, "the option append")

@@ -12,7 +12,7 @@ from ...dataframe._translation import _translate
 from ...dataframe._translation._values import Untranslatable, as_untranslatable, kind_of
 from .._declined import Declined, need
 from .._dtypes import cannot_be_missing
-from .._translator import Gain, Native, Translator, rule
+from .._translator import Native, Translator, rule
 from ._arguments import OTHER_DTYPES, fits, kind_of_constant
 from ._casts import with_floats
 
@@ -63,7 +63,7 @@ def called(translator: Translator, rows: Native, function: Any, args: Any, kwarg
                      has_mixed_dtypes=floats is not None and dtype == "float64" and not rows.is_single)
 
 
-@rule("_expr", "Apply", Gain.MUCH)
+@rule("_expr", "Apply", pays=True)
 def apply(translator: Translator, node: Any) -> Native:
     rows, kwargs = translator.rows(node.frame), dict(node.kwargs)
     need(rows.ndim == 1 or kwargs.pop("axis", 0) in (1, "columns"), "the option axis")
@@ -71,7 +71,7 @@ def apply(translator: Translator, node: Any) -> Native:
     return called(translator, rows, node.function, kwargs.pop("args", ()), kwargs, False)
 
 
-@rule("_expr", "Map", Gain.MUCH)
+@rule("_expr", "Map", pays=True)
 def map_values(translator: Translator, node: Any) -> Native:
     rows, mapping = translator.rows(node.frame), node.arg
     need(rows.ndim == 1, "it is applied to a dataframe")
@@ -85,4 +85,4 @@ def map_values(translator: Translator, node: Any) -> Native:
     if not cannot_be_missing(dtype):
         return result_of(rows, values, dtype)
     has_gaps = translator.occurs(values.isna())
-    return with_floats(result_of(rows, values if has_gaps else values.fillna(0).astype(dtype), dtype), [rows.meta.name] * has_gaps)
+    return with_floats(translator, result_of(rows, values if has_gaps else values.fillna(0).astype(dtype), dtype), [rows.meta.name] * has_gaps)

@@ -13,7 +13,7 @@ from ..._for_dask._dask_api import TaskRef
 from ...delayed import delayed
 from .._declined import need
 from .._dtypes import check_source, dtypes_of
-from .._translator import Gain, Native, Translator, rule
+from .._translator import Index, Native, Translator, rule
 
 _metas: dict[str, Any] = {}  # of the persisted results of native tasks, by their node's name
 
@@ -32,7 +32,9 @@ def of_calls(calls: Sequence[Any], meta: Any) -> Native:
     """Each partition is converted by a task, so no copy of all rows exists."""
     check_source(meta)
     need(meta.ndim == 1 or len(meta.columns), "it has no columns")
-    return Native(dd.from_delayed(calls, meta=meta), tuple(range(len(calls) + 1)), meta=meta)
+    has_frequency = getattr(meta.index, "freq", None) is not None  # which each step of pandas keeps or drops by rules of its own
+    return Native(dd.from_delayed(calls, meta=meta), tuple(range(len(calls) + 1)), Index.OTHER if has_frequency else Index.SAME,
+                  meta=meta)
 
 
 def of_parts(parts: Sequence[Any]) -> Native:
@@ -48,19 +50,19 @@ def tasks_of(node: Any) -> list[Any]:
     return [node._task((node._name, i), i) for i in range(node.npartitions)]
 
 
-@rule("io.io", "FromPandas FromPandasDivisions", Gain.NONE)
+@rule("io.io", "FromPandas FromPandasDivisions")
 def from_pandas(translator: Translator, node: Any) -> Native:
     check_source(node._meta)
     return of_parts([task() for task in tasks_of(node)])
 
 
-@rule("datasets", "Timeseries", Gain.NONE)
+@rule("datasets", "Timeseries")
 def timeseries(translator: Translator, node: Any) -> Native:
     """Dask's own tasks make the rows, from seeds that are fixed already."""
     return of_calls([delayed(functools.partial(task))() for task in tasks_of(node)], node._meta)
 
 
-@rule("io.io", "FromGraph", Gain.NONE)
+@rule("io.io", "FromGraph")
 def persisted(translator: Translator, node: Any) -> Native:
     parts, columns = [node.layer[key] for key in node.operand("keys")], translator.columns_used(node)
     if all(type(part) in (pd.DataFrame, pd.Series) for part in parts):

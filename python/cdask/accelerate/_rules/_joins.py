@@ -5,7 +5,7 @@ from typing import Any
 
 from .._declined import need
 from .._dtypes import cannot_be_missing, kind_of
-from .._translator import Gain, Index, Native, Translator, rule, single
+from .._translator import Index, Native, Order, Translator, rule, single
 from ._arguments import OTHER_DTYPES, listed, options_of
 from ._casts import with_floats
 from ._columns import OTHER_INDEX, numbering
@@ -21,7 +21,7 @@ def key_dtypes(side: Native, labels: Any, is_index: bool) -> list[Any]:
     return [side.meta[label].dtype for label in listed(labels)]
 
 
-@rule("_merge", "Merge SemiMerge BlockwiseMerge", Gain.MUCH)
+@rule("_merge", "Merge SemiMerge BlockwiseMerge", pays=True)
 def merge(translator: Translator, node: Any) -> Native:
     left, right, how = translator.rows(node.left), translator.rows(node.right), node.how
     need(left.ndim == 2 == right.ndim and not node.indicator, "it has a series, or the option indicator")
@@ -35,8 +35,12 @@ def merge(translator: Translator, node: Any) -> Native:
     bounds = single(lazy, left.is_single and right.is_single)
     if bounds is None and is_broadcast and lazy.npartitions == left.lazy.npartitions:
         bounds = left.bounds
-    is_open = left.is_order_open or right.is_order_open or not (is_broadcast or bounds)
-    made = left.with_rows(lazy, bounds=bounds, is_order_open=is_open)
+    is_open = left.has_open_numbers or right.has_open_numbers or not (is_broadcast or bounds)
+    if is_broadcast or bounds:
+        order = max(left.order, right.order)
+    else:  # a single left partition is joined with each of the right
+        order = Order.OTHER if left.is_single and how in ("inner", "right") and right.order is Order.SAME else Order.RANDOM
+    made = left.with_rows(lazy, bounds=bounds, order=order, has_open_numbers=is_open)
     if not node.right_index:
         made.index = numbering(translator, made)
 
@@ -46,4 +50,4 @@ def merge(translator: Translator, node: Any) -> Native:
     optional = lazy._names()[len(left.meta.columns) if how == "left" else 0:]
     exact = {label: dtype for label in optional if cannot_be_missing(dtype := lazy[label].dtype)}
     made.meta = made.meta.astype(exact) if exact else made.meta
-    return with_floats(made, [label for label in exact if translator.has_nulls(lazy[label])])
+    return with_floats(translator, made, [label for label in exact if translator.has_nulls(lazy[label])])

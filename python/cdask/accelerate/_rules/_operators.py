@@ -11,7 +11,7 @@ from ..._for_dask._dask_api import DataNode, Expr
 from ...dataframe._calls._same_rows import columns_of
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, kind_of
-from .._translator import Gain, Native, Translator, class_of, rule
+from .._translator import Native, Translator, class_of, rule
 from ._arguments import OTHER_DTYPES, fits, kind_of_constant, need_defaults, operand, options_of
 
 # The kinds of operands for which each operator gives pandas' values.
@@ -48,12 +48,12 @@ def applied(translator: Translator, name: str, *given: Any) -> Native:
     return rows.with_columns(getattr(operator, name)(left, right))
 
 
-@rule("_expr", "Add Sub Mul Div FloorDiv Mod Pow LT LE GT GE EQ NE And Or XOr", Gain.SOME)
+@rule("_expr", "Add Sub Mul Div FloorDiv Mod Pow LT LE GT GE EQ NE And Or XOr")
 def binary(translator: Translator, node: Any) -> Native:
     return applied(translator, node.operation.__name__, node.left, node.right)
 
 
-@rule("_expr", "MethodOperator LTSeries LESeries GTSeries GESeries EQSeries NESeries", Gain.SOME)
+@rule("_expr", "MethodOperator LTSeries LESeries GTSeries GESeries EQSeries NESeries")
 def binary_method(translator: Translator, node: Any) -> Native:
     need_defaults(options_of(node, "level", "fill_value"))
     need(node.ndim == 1, "it has an axis")
@@ -61,7 +61,7 @@ def binary_method(translator: Translator, node: Any) -> Native:
     return applied(translator, {"div": "truediv", "divide": "truediv"}.get(name, name), node.left, node.right)
 
 
-@rule("_expr", "OpAlignPartitions", Gain.SOME)
+@rule("_expr", "OpAlignPartitions")
 def binary_of_same_rows(translator: Translator, node: Any) -> Native:
     """Dask aligns a column with its own window. Without known divisions it shuffles them."""
     need(translator.rows(node.frame).bounds and translator.rows(node.other).bounds and node.frame.known_divisions,
@@ -70,7 +70,7 @@ def binary_of_same_rows(translator: Translator, node: Any) -> Native:
     return applied(translator, f"{name}_" if name in ("and", "or") else name, node.frame, node.other)
 
 
-@rule("_expr", " ".join(UNARY), Gain.SOME)
+@rule("_expr", " ".join(UNARY))
 def unary(translator: Translator, node: Any) -> Native:
     rows, arguments = translator.of(node.frame), node.operands[1:]
     need(rows.kinds <= set(UNARY[type(node).__name__]) and (rows.has_rows or len(rows.kinds) == 1), OTHER_DTYPES)
@@ -78,14 +78,14 @@ def unary(translator: Translator, node: Any) -> Native:
     return rows.with_columns(node.operation(rows.lazy, *arguments))
 
 
-@rule("_expr", "UFuncElemwise", Gain.SOME)
+@rule("_expr", "UFuncElemwise")
 def ufunc(translator: Translator, node: Any) -> Native:
     need(isinstance(node.func, np.ufunc) and node.func in UFUNCS and len(node.args) == 1 and not node.kwargs, "this NumPy function")
     rows = translator.rows(node.args[0], "if")
     return rows.with_columns(node.func(rows.lazy), meta=node.func(rows.meta))
 
 
-@rule("_expr", "MapPartitions", Gain.SOME)
+@rule("_expr", "MapPartitions")
 def square_root(translator: Translator, node: Any) -> Native:
     """That of a variance is Dask's std()."""
     need(node.func is np.sqrt and len(node.args) == 1 and not node.kwargs, "it calls a function with each partition")
@@ -94,14 +94,14 @@ def square_root(translator: Translator, node: Any) -> Native:
     return variance.with_columns(variance.lazy ** 0.5, meta=variance.meta)
 
 
-@rule("_expr", "Between", Gain.SOME)
+@rule("_expr", "Between")
 def between(translator: Translator, node: Any) -> Native:
     low = applied(translator, "ge" if node.inclusive in ("both", "left") else "gt", node.frame, node.left)
     high = applied(translator, "le" if node.inclusive in ("both", "right") else "lt", node.frame, node.right)
     return low.with_columns(low.lazy & high.lazy)
 
 
-@rule("_expr", "Isin", Gain.SOME)
+@rule("_expr", "Isin")
 def isin(translator: Translator, node: Any) -> Native:
     rows, given = translator.rows(node.frame, "ifs"), node.operand("values")
     if class_of(given) == "_expr._DelayedExpr":
@@ -132,7 +132,7 @@ def fitting(translator: Translator, rows: Native, column: Any, given: Any) -> An
     return value
 
 
-@rule("_expr", "Fillna", Gain.SOME)
+@rule("_expr", "Fillna")
 def fillna(translator: Translator, node: Any) -> Native:
     rows, given = translator.rows(node.frame), node.operand("value")
     if rows.ndim == 1:
@@ -146,7 +146,7 @@ def fillna(translator: Translator, node: Any) -> Native:
     return rows.with_columns(lazy)
 
 
-@rule("_expr", "Where Mask", Gain.SOME)
+@rule("_expr", "Where Mask")
 def where(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame, "bifsMm")
     condition, kinds = operand(translator, rows, node.cond)
@@ -160,14 +160,14 @@ def where(translator: Translator, node: Any) -> Native:
     return rows.with_columns(node.operation(rows.lazy, condition), meta=rows.meta)
 
 
-@rule("_expr", "Clip", Gain.SOME)
+@rule("_expr", "Clip")
 def clip(translator: Translator, node: Any) -> Native:
     rows, limits = translator.rows(node.frame, "if"), options_of(node, "lower", "upper")
     need(rows.ndim == 1, "it is applied to a dataframe")
     return rows.with_columns(rows.lazy.clip(**{name: fitting(translator, rows, rows.lazy, one) for name, one in limits.items()}))
 
 
-@rule("_expr", "Replace", Gain.SOME)
+@rule("_expr", "Replace")
 def replace(translator: Translator, node: Any) -> Native:
     rows, old = translator.rows(node.frame, "ifs"), node.to_replace
     need(rows.ndim == 1 and node.regex is False, "it is applied to a dataframe, or has a pattern")

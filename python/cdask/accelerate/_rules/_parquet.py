@@ -10,7 +10,7 @@ import pandas as pd
 from ... import dataframe as dd
 from .._declined import need
 from .._dtypes import cannot_be_missing, check_source, dtypes_of
-from .._translator import Gain, Index, Native, Translator, class_of, rule
+from .._translator import Index, Native, Translator, class_of, rule
 from ._arguments import need_defaults
 from ._casts import with_floats
 from ._files import located, selected
@@ -18,7 +18,7 @@ from ._files import located, selected
 PLAIN_FILTERS = {"=", "==", "<", "<=", ">", ">=", "in"}  # the others treat missing values otherwise in Dask
 
 
-@rule("io.parquet", "ReadParquetFSSpec", Gain.MUCH)
+@rule("io.parquet", "ReadParquetFSSpec", pays=True)
 def read_parquet(translator: Translator, node: Any) -> Native:
     meta, info, filters = node._meta, node._dataset_info, node.filters
     check_source(meta)
@@ -32,22 +32,25 @@ def read_parquet(translator: Translator, node: Any) -> Native:
     has_whole_files = all(piece[1] in (None, [None]) for piece in pieces)
     need(has_whole_files or not node._filtered, "it reads some row groups of a file")
     urls, options = located(info["fs"], paths)
-    lazy = selected(dd.read_parquet(urls, filters=filters, index=node.operand("index"), split_row_groups=False, **options), meta)
+    lazy = selected(dd.read_parquet(urls, filters=filters, index=node.operand("index"), split_row_groups=not has_whole_files,
+                                    **options), meta)
     dtypes = dict(zip(lazy._names(), dtypes_of(meta), strict=True))
     if keys := {label: dtype for label, dtype in dtypes.items() if isinstance(dtype, pd.CategoricalDtype)}:
         lazy = lazy.astype(keys if lazy.ndim == 2 else meta.dtype)
     # Dask's optimizer merges the partitions of several files.
-    has_partitions = lazy.npartitions == len(pieces) and (translator.is_optimized or len(pieces) == 1)
+    bounds = (0, *itertools.accumulate(len(piece[1] or [None]) for piece in pieces))
+    has_partitions = lazy.npartitions == bounds[-1] and (has_whole_files or not filters) and (translator.is_optimized or len(pieces) == 1)
     has_index = (any(name in info["schema"].names for name in info["index"] or ())  # else pyarrow numbers the rows that it reads
                  or has_whole_files and not filters and node.operand("index") is None and not info["partitions"])
-    made = Native(lazy, tuple(range(len(pieces) + 1)) if has_partitions else None, Index.SAME if has_index else Index.OTHER, meta=meta)
+    made = Native(lazy, bounds if has_partitions else None, Index.SAME if has_index else Index.OTHER, meta=meta)
     need(lazy.index.name == meta.index.name, "cdask would give another index")
     exact = [label for label, dtype in dtypes.items() if cannot_be_missing(dtype)]
-    return with_floats(made, [label for label in exact if translator.has_nulls(lazy[label] if lazy.ndim == 2 else lazy)])
+    return with_floats(translator, made, [label for label in exact if translator.has_nulls(lazy[label] if lazy.ndim == 2 else lazy)])
 
 
-@rule("io.io", "FusedIO", Gain.MUCH)
+@rule("io.io", "FusedIO", pays=True)
 def fused_files(translator: Translator, node: Any) -> Native:
     need(class_of(inner := node.operands[0]) == "io.parquet.ReadParquetFSSpec", "it has no native rule")
     made = read_parquet(translator, inner)
-    return dataclasses.replace(made, bounds=made.bounds and (0, *itertools.accumulate(map(len, node._fusion_buckets))))
+    firsts = (0, *itertools.accumulate(map(len, node._fusion_buckets)))
+    return dataclasses.replace(made, bounds=made.bounds and tuple(made.bounds[i] for i in firsts))

@@ -2,6 +2,8 @@
 from __future__ import annotations
 
 import ast
+import functools
+from collections.abc import Callable
 from typing import Any
 
 from dask.dataframe.dask_expr._repartition import RepartitionToFewer
@@ -10,15 +12,16 @@ from ... import dataframe as dd
 from ..._for_dask._dask_api import Expr
 from .._declined import need
 from .._dtypes import dtypes_of, kind_of
-from .._translator import Gain, Index, Native, Translator, class_of, rule, single
+from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import numbering, with_index
+from ._order import check_ties, need_order
 
 CONDITIONS = (ast.Expression, ast.BoolOp, ast.boolop, ast.Compare, ast.Eq, ast.NotEq, ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.Name,
               ast.Load, ast.Constant, ast.BinOp, ast.BitAnd, ast.BitOr, ast.Add, ast.Sub, ast.Mult, ast.UnaryOp, ast.USub)
 
 
-@rule("_expr", "Filter", Gain.SOME)
+@rule("_expr", "Filter")
 def filter_rows(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need(isinstance(node.predicate, Expr) and translator.rows(node.predicate, "b").ndim == 1, "its mask is no column")
@@ -26,7 +29,7 @@ def filter_rows(translator: Translator, node: Any) -> Native:
     return rows.with_rows(rows.lazy[translator.beside(rows, node.predicate)])
 
 
-@rule("_indexing", "Loc", Gain.SOME)
+@rule("_indexing", "Loc")
 def loc_of_mask(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need(isinstance(node.iindexer, Expr) and translator.rows(node.iindexer, "b").ndim == 1, "its mask is no column")
@@ -34,7 +37,7 @@ def loc_of_mask(translator: Translator, node: Any) -> Native:
     return rows.with_rows(lazy if node.cindexer is None else lazy.loc[:, node.cindexer])
 
 
-@rule("_expr", "Query", Gain.SOME)
+@rule("_expr", "Query")
 def query(translator: Translator, node: Any) -> Native:
     rows, text = translator.rows(node.frame), node.operand("_expr")
     need_defaults(node.expr_kwargs)
@@ -45,7 +48,7 @@ def query(translator: Translator, node: Any) -> Native:
     return rows.with_rows(rows.lazy.query(text))
 
 
-@rule("_expr", "DropnaSeries DropnaFrame", Gain.SOME)
+@rule("_expr", "DropnaSeries DropnaFrame")
 def dropna(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     return rows.with_rows(rows.lazy.dropna(**options_of(node, "how", "subset", "thresh")))
@@ -57,18 +60,32 @@ def check_keys(rows: Native, labels: list[Any], kinds: str = "biufsMmd") -> None
     need(all(kind_of(dtypes[label]) in kinds for label in labels), OTHER_DTYPES)
 
 
-@rule("_shuffle", "SortValues", Gain.MUCH)
+def has_other_ties(rows: Native, is_stable: bool) -> bool:
+    return rows.order is Order.OTHER or rows.order is Order.SAME and not is_stable
+
+
+def order_of_sort(translator: Translator, node: Any, keys: list[Any]) -> Order:
+    """pandas' sort by one key is not stable. Dask shuffles several partitions, unless compute() has merged them."""
+    rows = translator.rows(node.frame.frame if class_of(node.frame) == "_repartition.Repartition" else node.frame)
+    if not rows.is_single and rows.order is not Order.OTHER:
+        return Order.RANDOM
+    if has_other_ties(rows, len(keys) > 1):
+        check_ties(translator, rows.lazy, keys)
+    return Order.RANDOM if rows.order is Order.RANDOM else Order.SAME
+
+
+@rule("_shuffle", "SortValues", pays=True)
 def sort_values(translator: Translator, node: Any) -> Native:
-    """Dask's sort is not stable, so it leaves the order of equal keys open."""
     rows = translator.rows(node.frame)
     need_defaults(options_of(node, "sort_function", "sort_function_kwargs"))
     check_keys(rows, keys := listed(node.by))
     lazy = rows.lazy.sort_values(keys, ascending=node.ascending, na_position=node.na_position, ignore_index=bool(node.ignore_index))
-    made = rows.with_rows(lazy, bounds=single(lazy, rows.is_single), is_order_open=False)
+    made = rows.with_rows(lazy, bounds=single(lazy, rows.is_single), order=order_of_sort(translator, node, keys),
+                          has_open_numbers=False)
     return made.with_columns(lazy, index=numbering(translator, made)) if node.ignore_index else made
 
 
-@rule("_shuffle", "SetIndex", Gain.MUCH)
+@rule("_shuffle", "SetIndex", pays=True)
 def set_index(translator: Translator, node: Any) -> Native:
     """cdask's own set_index() would compute divisions at once."""
     rows, label = translator.rows(node.frame), node._other
@@ -76,43 +93,54 @@ def set_index(translator: Translator, node: Any) -> Native:
     check_keys(rows, [label])
     need(not translator.has_nulls(rows.lazy[label]), "the index has missing values")
     lazy = with_index(rows, rows.lazy.sort_values(label), label, node.drop)
-    return Native(lazy, single(lazy, rows.is_single and node.operand("npartitions") is None))
+    return Native(lazy, single(lazy, rows.is_single and node.operand("npartitions") is None),
+                  order=order_of_sort(translator, node, [label]))
 
 
-def first_rows(rows: Native, lazy: Any, n: int) -> Native:
+def top(translator: Translator, rows: Native, first: Callable[[int], Any], n: int, keys: list[Any], is_stable: bool) -> Native:
+    """first(n) gives the first rows in the order of `keys`."""
     need(n > 0, "the option n")
-    lazy = lazy.head(n, npartitions=-1, compute=False)
+    if has_other_ties(rows, is_stable):
+        check_ties(translator, more := first(n + 1), keys)
+        lazy = more.head(n, npartitions=-1, compute=False)
+    else:
+        lazy = first(n)
+    return rows.with_rows(lazy, bounds=single(lazy), order=Order.SAME, has_open_numbers=False)
+
+
+def first_of_sort(translator: Translator, frame: Any, keys: list[Any], ascending: Any, n: int) -> Native:
+    check_keys(rows := translator.rows(frame), keys)
+    first = functools.partial(rows.lazy.sort_values(keys, ascending=ascending).head, npartitions=-1, compute=False)
+    return top(translator, rows, first, n, keys, len(keys) > 1)
+
+
+@rule("_expr", "Head")
+def head(translator: Translator, node: Any) -> Native:
+    """Of several partitions, Dask's own task takes the first rows of a native one, and warns if they are too few."""
+    if class_of(sort := node.frame) == "_shuffle.SortValues":  # of which Dask's optimizer makes an NFirst
+        made = first_of_sort(translator, sort.frame, listed(sort.by), sort.ascending, node.n)
+        made.meta = translator.of(sort.frame).meta
+        return made
+    need_order(rows := translator.rows(node.frame))
+    need(rows.is_single and node.operand("npartitions") in (1, -1) and node.n > 0, "it looks at Dask's partitions")
+    lazy = rows.lazy.head(node.n, npartitions=-1, compute=False)
     return rows.with_rows(lazy, bounds=single(lazy))
 
 
-@rule("_expr", "Head", Gain.NONE)
-def head(translator: Translator, node: Any) -> Native:
-    """Of several partitions, Dask's own task takes the first rows of a native one, and warns if they are too few."""
-    rows = translator.rows(node.frame)
-    if class_of(node.frame) == "_shuffle.SortValues":  # of which Dask's optimizer makes an NFirst
-        need(node.frame.na_position == "last" and not node.frame.ignore_index, "Dask's optimizer drops an option of the sort")
-    else:
-        need(rows.is_single and node.operand("npartitions") in (1, -1), "it looks at Dask's partitions")
-    return first_rows(rows, rows.lazy, node.n)
-
-
-@rule("_reductions", "NFirst", Gain.MUCH)
+@rule("_reductions", "NFirst", pays=True)
 def first_in_order(translator: Translator, node: Any) -> Native:
-    rows = translator.rows(node.frame)
-    check_keys(rows, keys := listed(node._columns))
-    return first_rows(rows, rows.lazy.sort_values(keys, ascending=node.ascending), node.n)
+    return first_of_sort(translator, node.frame, listed(node._columns), node.ascending, node.n)
 
 
-@rule("_reductions", "NLargest NSmallest", Gain.MUCH)
+@rule("_reductions", "NLargest NSmallest")
 def extremes(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
-    keys = [] if node._columns is None else [listed(node._columns)]
-    check_keys(rows, keys[0] if keys else rows.lazy._names(), "ifM")
-    lazy = getattr(rows.lazy, type(node).__name__.lower())(node.n, *keys)
-    return rows.with_rows(lazy, bounds=single(lazy), is_order_open=False)
+    check_keys(rows, keys := rows.lazy._names() if node._columns is None else listed(node._columns), "ifM")
+    method = getattr(rows.lazy, type(node).__name__.lower())
+    return top(translator, rows, method if rows.ndim == 1 else functools.partial(method, columns=keys), node.n, keys, True)
 
 
-@rule("_repartition", "Repartition RepartitionToFewer", Gain.NONE)
+@rule("_repartition", "Repartition RepartitionToFewer")
 def repartition(translator: Translator, node: Any) -> Native:
     """No rows move. Only the bounds change, by which native partitions are handed to Dask."""
     rows, count = translator.of(node.frame), node.operand("new_partitions")
@@ -128,7 +156,7 @@ def repartition(translator: Translator, node: Any) -> Native:
     return rows.with_rows(rows.lazy, bounds=None, meta=rows.meta)
 
 
-@rule("_concat", "Concat StackPartition", Gain.NONE)
+@rule("_concat", "Concat StackPartition")
 def concat(translator: Translator, node: Any) -> Native:
     parts = [translator.rows(one) for one in node._frames]
     need(node.axis == 0 and not node.interleave_partitions, "it aligns its inputs")
@@ -139,4 +167,5 @@ def concat(translator: Translator, node: Any) -> Native:
     for one in parts:
         bounds += [bounds[-1] + bound for bound in (one.bounds or ())[1:]]
     return Native(lazy, tuple(bounds) if all(one.bounds for one in parts) and bounds[-1] == lazy.npartitions else None,
-                  parts[0].index if len({one.index for one in parts}) == 1 else Index.OTHER, meta=parts[0].meta)
+                  parts[0].index if len({one.index for one in parts}) == 1 else Index.OTHER, max(one.order for one in parts),
+                  meta=parts[0].meta)

@@ -13,8 +13,8 @@ from dask.dataframe.io import csv, json
 from ... import dataframe as dd
 from ..._support._pandas_versions import STR
 from .._declined import need
-from .._dtypes import check_source, dtypes_of, has_unknown_categories, is_supported
-from .._translator import Gain, Native, Translator, class_of, rule
+from .._dtypes import cannot_be_missing, check_source, dtypes_of, has_unknown_categories, is_supported
+from .._translator import Native, Translator, class_of, rule
 from ._arguments import need_defaults
 from ._casts import parsed_times
 from ._files import located, selected
@@ -22,6 +22,7 @@ from ._files import located, selected
 PASSED = {"sep", "delimiter", "header", "names", "usecols", "na_values", "keep_default_na", "na_filter", "encoding", "quotechar",
           "quoting", "doublequote", "skipinitialspace", "decimal", "thousands", "true_values", "false_values", "skiprows"}
 TYPING = {"dtype", "low_memory", "parse_dates", "date_format", "dayfirst", "float_precision"}  # Dask's sample has applied them
+LITERAL = r"\s*([-+.,\d\se]+|true|false|[-+]?inf(inity)?)\s*$"
 SEPARATORS = {pd.read_csv: ",", pd.read_table: "\t"}
 
 
@@ -45,6 +46,7 @@ def is_opaque(node: Any) -> bool:
 def check_blocks(blocks: Sequence[Any], header: bytes) -> bool:
     """Whether cdask divides a file at the same rows. The two round their offsets differently.   Errors: Declined."""
     size = blocks[-1][1] + (blocks[-1][2] or 0)
+    need(blocks[-1][2] is None or size == blocks[0][0].fs.size(blocks[0][0].path), "a file has changed its size")
     with copy.copy(blocks[0][0]) as file:
         need(file.read(len(header.rstrip()) + 1).rstrip() == header.rstrip() or not header, "its files have different headers")
         for i, (_, offset, *_) in enumerate(blocks):
@@ -53,6 +55,12 @@ def check_blocks(blocks: Sequence[Any], header: bytes) -> bool:
                 if b"\n" in file.read(abs(own - offset)):
                     return False
     return True
+
+
+def check_cells(translator: Translator, column: Any) -> None:
+    """Computing the doubt parses every cell. So one that only pandas understands is found before Dask's tasks have started."""
+    is_odd = column.isna() if cannot_be_missing(column.dtype) else column.astype("float64").abs() < 0
+    need(not translator.occurs(is_odd), f"the column {column.name!r} has missing values, which its dtype cannot hold")
 
 
 def dtype_to_read(column: pd.Series) -> Any:
@@ -65,13 +73,13 @@ def dtype_to_read(column: pd.Series) -> Any:
     return STR
 
 
-@rule("io.io", "FromMapProjectable", Gain.MUCH)
+@rule("io.io", "FromMapProjectable", pays=True)
 def read_csv(translator: Translator, node: Any) -> Native:
     need(not is_opaque(node), "only running it shows its dtypes")
     call, meta = node.func.keywords, node._meta
     given, sample = call["kwargs"], call["head"]
     need(call["reader"] in SEPARATORS and not call["colname"], "read_fwf, or the option include_path_column")
-    need_defaults({name: value for name, value in given.items() if name not in PASSED | TYPING or callable(value)},
+    need_defaults({name: value for name, value in given.items() if name not in TYPING and (name not in PASSED or callable(value))},
                   engine="c", on_bad_lines="error", index_col=False)
     need(isinstance(sample.index, pd.RangeIndex) and sample.index.equals(pd.RangeIndex(len(sample))), "its rows have more fields than its header")
     options = {name: value for name, value in given.items() if name in PASSED or name == "index_col"}
@@ -97,8 +105,10 @@ def read_csv(translator: Translator, node: Any) -> Native:
         lazy = lazy.partitions[[places[number] for number in wanted]]
 
     for label, dtype in zip(labels, dtypes_of(meta), strict=True):
-        if dtype == np.dtype(bool):
-            need(not translator.has_nulls(lazy[label]), "a column of bools has missing values")
+        if dtype.kind in "biuf":
+            check_cells(translator, lazy[label])
+        elif has_unknown_categories(dtype):  # pandas infers the type of each block's categories
+            need(not translator.occurs(lazy[label].str.match(LITERAL, case=False, na=False)), "categories may be numbers or bools")
         elif dtype.kind == "M":
             form = given.get("date_format")
             lazy[label] = parsed_times(translator, lazy[label], form.get(label) if isinstance(form, dict) else form,
@@ -107,13 +117,13 @@ def read_csv(translator: Translator, node: Any) -> Native:
                   is_final=any(map(has_unknown_categories, dtypes_of(meta))))
 
 
-@rule("io._delayed", "FromDelayed", Gain.MUCH)
+@rule("io._delayed", "FromDelayed", pays=True)
 def read_json(translator: Translator, node: Any) -> Native:
     """pandas infers the dtypes of each file anew, and Dask refuses a file whose dtypes are not those of the first."""
     need(calls := json_calls(node), "only running it shows its dtypes")
     first, orient, lines, engine, path_column, _, _, options = calls[0].args
-    need(orient == "records" and lines and engine is pd.read_json and not path_column and first.encoding == "utf-8",
-         "only JSON lines in UTF-8 are read natively")
+    need(orient == "records" and lines and engine is pd.read_json and not path_column
+         and (first.encoding, first.errors) == ("utf-8", "strict"), "only JSON lines in UTF-8 are read natively")
     need(not (options() if callable(options) else options), "it has options for pandas")
     columns = translator.columns_used(node)
     meta = node._meta if columns is None else node._meta[columns]
@@ -122,5 +132,7 @@ def read_json(translator: Translator, node: Any) -> Native:
     lazy = dd.read_json(urls, lines=True, compression=first.compression, **storage)
     need(lazy.npartitions == len(urls) and list(lazy.columns) == node.columns, "cdask would give other columns")
     for label, dtype in meta.dtypes.items():
-        need(dtype.kind not in "biu" or not translator.has_nulls(lazy[label]), f"the column {label!r} has missing values")
+        need(dtype.kind != "M" or len(calls) == 1, "pandas infers the unit of times for each file")
+        if dtype.kind in "biuf":
+            check_cells(translator, lazy[label])
     return Native(selected(lazy, meta), tuple(range(len(urls) + 1)), meta=meta)

@@ -1,0 +1,71 @@
+"""Gives groups and distinct rows Dask's order. It promises none, but repeats it, and programs pair the results of two computations."""
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable
+from typing import Any
+
+import pandas as pd
+from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex
+
+from ... import dataframe as dd
+from ...dataframe._calls._same_rows import beside, columns_of, labelled
+from ...dataframe._functions._rowwise import rowwise
+from .._declined import need
+from .._translator import Native, Order, Translator, class_of, inputs_first, single
+
+COUNTS = ("_reductions.Count", "_reductions.Len", "_reductions.Size")
+
+
+def need_order(rows: Native) -> None:
+    need(rows.order is not Order.OTHER, "only Dask's tasks give the order of its input")
+
+
+def like(lazy: Any, columns: list[Any]) -> Any:
+    return labelled(columns, lazy._names()) if lazy.ndim == 2 else columns[0].rename(lazy.name)
+
+
+def with_partition_numbers(bounds: tuple[int, ...], lazies: list[Any]) -> list[Any]:
+    """The same lazy objects, and a column with the number of Dask's partition."""
+    rows = beside(lazies)
+    parts = [rows.partitions[start:end].assign(number=i) for i, (start, end) in enumerate(itertools.pairwise(bounds))]
+    columns = iter(columns_of(rows := dd.concat(parts)))
+    return [*(like(lazy, [next(columns) for _ in lazy._names()]) if lazy._names() else rows[[]] for lazy in lazies), next(columns)]
+
+
+def shuffle_of(node: Any) -> Any:
+    """The step by which Dask sends the node's keys to its partitions, or None."""
+    inputs, lowered = {one._name for one in node.dependencies()}, node
+    while lowered is not None:
+        for one in inputs_first([lowered], lambda one: one._name in inputs):
+            if class_of(one) == "_shuffle.RearrangeByColumn" and one._name not in inputs:
+                return one
+        lowered = lowered._lower()
+    return None
+
+
+def hashed(keys: pd.DataFrame, count: int) -> pd.Series:
+    typed = keys.reset_index(drop=True)
+    numbers = AssignPartitioningIndex.operation(typed, list(typed), "number", count, typed, False)["number"]
+    return pd.Series(numbers.to_numpy("int64"), keys.index)
+
+
+def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[[], list[Any]], **facts: Any) -> Native:
+    """`lazy` has the order that Dask gives one partition. Several follow each other by the hash of their keys."""
+    if not translator.is_optimized or all(class_of(one) in COUNTS for one in translator.consumers[node._name]):
+        return Native(lazy, None, has_open_numbers=True, **facts | {"order": Order.OTHER})
+    if node.npartitions == 1 and not getattr(node, "should_shuffle", False):
+        return Native(lazy, single(lazy), **facts)
+    if (shuffle := shuffle_of(node)) is None:  # its input is divided by these keys already
+        return Native(lazy, single(lazy, node.npartitions == 1), has_open_numbers=True, **facts)
+    if shuffle.npartitions_out > 1:
+        columns = keys()[:len(shuffle.partitioning_index) if isinstance(shuffle.partitioning_index, list) else 1]
+        numbers = rowwise(hashed, beside(columns), shuffle.npartitions_out, meta=pd.Series(dtype="int64"))
+        lazy = like(lazy, columns_of(beside([numbers, lazy]).sort_values("0"))[1:])
+    return Native(lazy, single(lazy, node.npartitions == 1), has_open_numbers=node.npartitions > 1, **facts)
+
+
+def check_ties(translator: Translator, ordered: Any, keys: list[Any]) -> None:
+    columns = ordered[keys] if ordered.ndim == 2 else ordered.to_frame("key")
+    sizes = beside([columns]).groupby(list(map(str, range(len(columns._names())))), dropna=False).size()
+    need(not translator.occurs(sizes > 1, is_of_result=True), "only Dask's tasks give the order of equal keys")
