@@ -18,7 +18,7 @@ void frames_deinit(struct frames *frames)
     *frames = (struct frames){.memory = frames->memory};
 }
 
-static size_t aligned(size_t nbytes)
+size_t frame_aligned(size_t nbytes)
 {
     return (nbytes + FRAME_ALIGNMENT - 1) & ~(FRAME_ALIGNMENT - 1);
 }
@@ -118,7 +118,7 @@ static dk_status check_count(const struct frame_reader *reader, dk_error *err)
 static void begin_frame(struct frame_reader *reader)
 {
     while (!reader->left && !reader->complete) {
-        reader->nbytes = aligned(reader->nbytes);
+        reader->nbytes = frame_aligned(reader->nbytes);
         reader->complete = ++reader->frame == count_frames(reader);
         if (!reader->complete)
             reader->left = word_at(reader, 2 + reader->frame);
@@ -141,7 +141,7 @@ static dk_status check_lengths(struct frame_reader *reader, dk_error *err)
                              reader->limits.nbytes, i, nbytes);
         }
         total += nbytes;
-        wanted += aligned(nbytes);
+        wanted += frame_aligned(nbytes);
         ends = ends || chunk == total;
     }
     if (!ends) {
@@ -272,7 +272,7 @@ dk_status frame_reader_take(struct frame_reader *reader, struct frames *out)
     const char *at = reader->body;
     for (size_t i = 0; i < count; i++) {
         list[i] = (struct wire_bytes){at, word_at(reader, 2 + i)};
-        at = list[i].nbytes ? at + aligned(list[i].nbytes) : at;
+        at = list[i].nbytes ? at + frame_aligned(list[i].nbytes) : at;
     }
     *out = (struct frames){reader->memory, reader->body, reader->capacity, list, count};
     reader->prelude.count = 0;

@@ -33,6 +33,8 @@ struct frames {
 };
 
 void frames_deinit(struct frames *frames);
+/* The room that a frame of this length takes in `bytes`. */
+size_t frame_aligned(size_t nbytes);
 
 /* The frames of the message that `bytes` are, where they lie: not aligned, and the bytes stay the
  * caller's.   Errors: DK_EPARSE, DK_ENOMEM. */
