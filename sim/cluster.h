@@ -9,6 +9,7 @@
 
 #include "core/lineage.h"
 #include "core/scheduler/scheduler.h"
+#include "core/worker/referrals.h"
 #include "core/worker/worker.h"
 #include "sim/agenda.h"
 #include "sim/chance.h"
@@ -37,6 +38,8 @@ struct transfer {
     uint32_t of_life;
     struct wkr_peer_id peer;
     enum wkr_event_kind outcome;
+    uint32_t nhops; /* as in node/worker/gather.c */
+    bool insists;
     struct vector bytes; /* of char: the question, then the answer */
 };
 
@@ -46,7 +49,7 @@ enum sim_status {
     SIM_CONNECTED
 };
 
-/* The shards that a worker has served and fetched. */
+/* The results and shards that a worker has served and fetched. */
 struct sim_traffic {
     double sent_nbytes;
     double received_nbytes;
@@ -77,6 +80,8 @@ struct sim_worker {
     int64_t deadline_us; /* when it is woken; INT64_MAX: it is not */
     int64_t map_nbytes;  /* of the map outputs that it holds */
     struct sim_traffic traffic;
+    struct referrals *referrals; /* NULL until it is asked for large results */
+    int64_t receives_until_us;
     double slowness;
     int64_t latency_us;
     double bandwidth;
@@ -143,6 +148,7 @@ struct cluster {
     uint64_t nmoved; /* transfers */
     uint64_t ndied;  /* workers that the scheduler lost */
     uint64_t ngarbled;
+    uint32_t nwrites; /* that have finished */
     struct sim_watch watch;
     bool has_failed;
     uint32_t suspect; /* the key that the failure is about */
@@ -218,7 +224,8 @@ void sim_free_transfer(struct cluster *cluster, struct transfer *transfer);
 
 /* Whether some worker holds each map output of a reducer of SIM_SHUFFLE. */
 bool sim_has_shards(const struct cluster *cluster, const struct sim_task *reducer);
-/* Counts the traffic of a reducer of SIM_TPCH_JOIN, and returns how long it takes. */
+/* Counts the traffic of a reducer of SIM_TPCH_JOIN or SIM_WRITTEN_SORT, and returns how long it
+ * takes. */
 int64_t sim_fetch_shards(struct cluster *cluster, struct sim_worker *worker,
                          const struct sim_task *reducer);
 void sim_sum_traffic(const struct cluster *cluster, struct sim_traffic *mean,
@@ -259,6 +266,8 @@ void sim_client_reconnect(struct cluster *cluster, struct sim_client *client);
 
 void sim_faults_init(struct cluster *cluster);
 void sim_fault(struct cluster *cluster, uint32_t fault);
+/* Kills a worker once `loss_after` writes have finished. */
+void sim_note_write(struct cluster *cluster);
 void sim_calm(struct cluster *cluster);
 
 /* ---- verdict.c ---- */
@@ -278,6 +287,8 @@ struct sim_result {
     uint64_t nworker_steps;
     uint64_t nmoved;
     uint64_t ndied;
+    uint64_t nruns; /* of all tasks */
+    uint32_t nrepeated_writes;
     uint32_t nrestarts;
     int64_t now_us;
     struct sim_watch watch;

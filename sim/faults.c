@@ -40,6 +40,12 @@ static void die(struct cluster *cluster)
     sim_worker_end(cluster, worker);
 }
 
+void sim_note_write(struct cluster *cluster)
+{
+    if (++cluster->nwrites == cluster->options->loss_after)
+        die(cluster);
+}
+
 static void join(struct cluster *cluster)
 {
     struct sim_worker *worker = draw_worker(cluster, SIM_GONE);
@@ -83,6 +89,9 @@ static void pause_one(struct cluster *cluster)
         return;
     note(cluster, worker, "(pauses)");
     sim_worker_pause(cluster, worker, true);
+    if (chance_below(&cluster->chance, 2)) /* for its disk */
+        sim_worker_step(cluster, worker, &(struct wkr_event){.kind = WKR_GIVE_BACK},
+                        wire_bytes_of("disk"));
     agenda_put(
         &cluster->agenda,
         (struct occasion){.at_us = cluster->now_us + chance_around(&cluster->chance, PAUSE_US),

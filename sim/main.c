@@ -29,7 +29,7 @@ static void print_measures(const struct sim_result *result)
            (double)watch->peak_nbytes / 1e6);
 }
 
-static void print_join(const struct sim_result *result)
+static void print_traffic(const struct sim_result *result, uint32_t nworkers)
 {
     const struct sim_watch *watch = &result->watch;
     const struct sim_traffic *mean = &result->mean_traffic, *most = &result->most_traffic;
@@ -39,6 +39,11 @@ static void print_join(const struct sim_result *result)
            "%.2f (%.2f) GB received\n",
            mean->npeers, most->npeers, mean->nrequests, most->nrequests, mean->sent_nbytes / 1e9,
            most->sent_nbytes / 1e9, mean->received_nbytes / 1e9, most->received_nbytes / 1e9);
+    double sent = mean->sent_nbytes * nworkers;
+    printf("  %" PRIu64 " tasks run, %" PRIu32
+           " writes repeated, %.1f GB in all, %.2f %% by the busiest sender\n",
+           result->nruns, result->nrepeated_writes, sent / 1e9,
+           sent > 0 ? 100 * most->sent_nbytes / sent : 0);
 }
 
 static uint32_t run_all(const struct sim_options *options)
@@ -52,10 +57,10 @@ static uint32_t run_all(const struct sim_options *options)
         hash = hash_u64(hash + result.hash);
         if (options->runs == 1 && !result.has_failed)
             print_run(&result, drawn.seed);
-        if (options->measures)
+        if (options->measures) {
             print_measures(&result);
-        if (options->measures && drawn.shape == SIM_TPCH_JOIN)
-            print_join(&result);
+            print_traffic(&result, drawn.workers);
+        }
     }
     if (options->runs > 1)
         printf("hash of all %016" PRIx64 "\n", hash);

@@ -63,12 +63,14 @@ static const struct option options_known[] = {
     {"restarts", NUMBER, AT(restarts), 0, 0, 0.8, "of the scheduler after a crash, a second"},
     {"early-clients", NUMBER, AT(early_clients), 0, 0, 1, "fraction that return before workers"},
     {"scale", NUMBER, AT(scale), 1, 0, 0, "factor of the shape tpch-join; 1000 is 1 TB"},
+    {"loss-after", COUNT, AT(loss_after), 0, 0, 0, "so many writes of written-sort, a worker dies"},
 };
 
 #define NOPTIONS (sizeof(options_known) / sizeof(*options_known))
 
 static const char *const shape_names[SIM_NSHAPES] = {
-    "independent", "chains", "trees", "layers", "merge", "shuffle", "tpch-join", "p2p-join"};
+    "independent", "chains",    "trees",    "layers",    "merge",
+    "shuffle",     "tpch-join", "p2p-join", "broadcast", "written-sort"};
 
 static void put(struct sim_options *options, const struct option *option, double value)
 {

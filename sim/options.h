@@ -15,7 +15,9 @@ enum sim_shape {
     SIM_MERGE,       /* independent ones, and one that needs them all */
     SIM_SHUFFLE,     /* map tasks, a barrier, and reducers */
     SIM_TPCH_JOIN,   /* tpch_join.h; it is never drawn */
-    SIM_P2P_JOIN, /* two P2P shuffles of Dask's, and tasks that take a part of each; never drawn */
+    SIM_P2P_JOIN,  /* two P2P shuffles of Dask's, and tasks that take a part of each; never drawn */
+    SIM_BROADCAST, /* one large result that all other tasks take; never drawn */
+    SIM_WRITTEN_SORT, /* a shuffle, a write after each reducer, and a commit; never drawn */
     SIM_NSHAPES
 };
 
@@ -34,7 +36,8 @@ struct sim_options {
     uint32_t tasks; /* of all graphs together */
     uint32_t shape;
     uint32_t retries;
-    double scale; /* of SIM_TPCH_JOIN, which sets `tasks` and `graphs` */
+    uint32_t loss_after; /* so many writes, one worker dies; 0: none does */
+    double scale;        /* of SIM_TPCH_JOIN, which sets `tasks` and `graphs` */
     double task_s;
     double nbytes; /* of a result */
     double latency_s;

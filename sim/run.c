@@ -334,6 +334,11 @@ struct sim_result sim_run(const struct sim_options *options)
                                 .nrestarts = cluster.nrestarts,
                                 .now_us = cluster.now_us,
                                 .watch = cluster.watch};
+    for (uint32_t i = 0; i < sim_ntasks(&cluster.work); i++) {
+        const struct sim_task *task = sim_task_at(&cluster.work, i);
+        result.nruns += task->nruns;
+        result.nrepeated_writes += task->role == SIM_WRITE && task->nruns ? task->nruns - 1 : 0;
+    }
     sim_sum_traffic(&cluster, &result.mean_traffic, &result.most_traffic);
     deinit(&cluster);
     result.has_failed = cluster.has_failed;

@@ -31,21 +31,24 @@ static struct wire_value unpack(struct cluster *cluster, const struct transfer *
 
 /* ---- the question ---- */
 
+static void address_to(struct cluster *cluster, struct transfer *transfer,
+                       struct wire_bytes address)
+{
+    uint32_t id = keys_find(&cluster->addresses, address);
+    transfer->of = id == KEY_NONE ? SCHED_NOBODY : ((uint32_t *)cluster->by_address.data)[id];
+    transfer->of_life = id == KEY_NONE ? 0 : cluster->workers[transfer->of].life;
+}
+
 static struct transfer *new_transfer(struct cluster *cluster, const struct sim_worker *worker,
                                      struct wkr_peer_id peer)
 {
     struct transfer *transfer = must(memory_calloc(cluster->memory, sizeof(*transfer)));
-    uint32_t id = keys_find(&cluster->addresses, wkr_peer_address(worker->core, peer));
     transfer->from = worker->number;
     transfer->from_life = worker->life;
     transfer->peer = peer;
-    transfer->of = SCHED_NOBODY;
     transfer->outcome = WKR_GATHER_NETWORK_FAILED;
     vector_init(&transfer->bytes, cluster->memory, 1);
-    if (id == KEY_NONE)
-        return transfer;
-    transfer->of = ((uint32_t *)cluster->by_address.data)[id];
-    transfer->of_life = cluster->workers[transfer->of].life;
+    address_to(cluster, transfer, wkr_peer_address(worker->core, peer));
     return transfer;
 }
 
@@ -83,6 +86,66 @@ void sim_gather(struct cluster *cluster, struct sim_worker *worker,
     arena_deinit(&arena);
     send(cluster, transfer, transfer->of == SCHED_NOBODY ? SIM_DATA_COMES : SIM_DATA_ASKED,
          worker->latency_us);
+}
+
+/* ---- referrals ---- */
+
+/* False: the worker lacks some of the results. */
+static bool describe_request(struct cluster *cluster, const struct sim_worker *worker,
+                             const struct transfer *transfer, struct data_request *out)
+{
+    struct arena arena;
+    struct key_list keys;
+    arena_init(&arena, cluster->memory);
+    struct decoder decoder = {&arena, &cluster->scratch, &cluster->err, NULL};
+    struct wire_value question = unpack(cluster, transfer, &arena);
+    must_do(decode_keys(&decoder, &question, &keys));
+    bool has_all = worker->life == transfer->of_life;
+    for (size_t i = 0; i < keys.count && has_all; i++) {
+        struct wkr_task_id id;
+        uint32_t number = sim_number(cluster, keys.list[i]);
+        has_all = wkr_find(worker->core, keys.list[i], &id) && sim_worker_holds(worker, id);
+        out->signature += hash_u64((uint64_t)number + 1);
+        out->nbytes += sim_task_at(&cluster->work, number)->nbytes;
+    }
+    arena_deinit(&arena);
+    return has_all;
+}
+
+static void insist(struct cluster *cluster, const struct sim_worker *asker,
+                   struct transfer *transfer)
+{
+    transfer->nhops = 0;
+    transfer->insists = true;
+    address_to(cluster, transfer, wkr_peer_address(asker->core, transfer->peer));
+    send(cluster, transfer, transfer->of == SCHED_NOBODY ? SIM_DATA_COMES : SIM_DATA_ASKED,
+         2 * asker->latency_us);
+}
+
+/* False: `worker` answers the question itself. */
+static bool refer(struct cluster *cluster, struct sim_worker *worker, struct transfer *transfer)
+{
+    const struct sim_worker *asker = &cluster->workers[transfer->from];
+    struct data_request request = {.peer = asker->address, .insists = transfer->insists};
+    bool has_all = describe_request(cluster, worker, transfer, &request);
+    if (asker->life != transfer->from_life ||
+        (has_all ? request.nbytes < REFERRAL_NBYTES_MIN : !transfer->nhops))
+        return false;
+    if (has_all) {
+        if (!worker->referrals)
+            worker->referrals = must(memory_calloc(cluster->memory, sizeof(*worker->referrals)));
+        const char *holder = referrals_choose(worker->referrals, &request);
+        if (!holder)
+            return false;
+        address_to(cluster, transfer, wire_bytes_of(holder));
+    }
+    if (!has_all || transfer->of == SCHED_NOBODY || transfer->nhops++ == REFERRAL_HOPS_MAX) {
+        insist(cluster, asker, transfer);
+        return true;
+    }
+    int64_t wait_us = cluster->workers[transfer->of].receives_until_us - cluster->now_us;
+    send(cluster, transfer, SIM_DATA_ASKED, (wait_us > 0 ? wait_us : 0) + 2 * asker->latency_us);
+    return true;
 }
 
 /* ---- the answer ---- */
@@ -128,18 +191,24 @@ static enum wkr_event_kind draw_outcome(struct cluster *cluster)
 void sim_data_asked(struct cluster *cluster, struct transfer *transfer)
 {
     struct sim_worker *worker = &cluster->workers[transfer->of];
-    const struct sim_worker *to = &cluster->workers[transfer->from];
+    struct sim_worker *to = &cluster->workers[transfer->from];
     double bandwidth = worker->bandwidth < to->bandwidth ? worker->bandwidth : to->bandwidth;
     double part = 1;
     int64_t nbytes = 0;
+    if (refer(cluster, worker, transfer))
+        return;
     if (worker->life == transfer->of_life)
         transfer->outcome = draw_outcome(cluster);
     if (transfer->outcome == WKR_GATHER_NETWORK_FAILED)
         part = chance_unit(&cluster->chance);
     if (transfer->outcome != WKR_GATHER_BUSY && worker->life == transfer->of_life)
         nbytes = answer(cluster, worker, transfer);
-    send(cluster, transfer, SIM_DATA_COMES,
-         worker->latency_us + (int64_t)(part * (double)nbytes / bandwidth * 1e6));
+    int64_t takes_us = worker->latency_us + (int64_t)(part * (double)nbytes / bandwidth * 1e6);
+    worker->traffic.sent_nbytes += part * (double)nbytes;
+    to->traffic.received_nbytes += part * (double)nbytes;
+    if (to->receives_until_us < cluster->now_us + takes_us)
+        to->receives_until_us = cluster->now_us + takes_us;
+    send(cluster, transfer, SIM_DATA_COMES, takes_us);
 }
 
 /* ---- its arrival ---- */

@@ -9,6 +9,7 @@
 #define CHAIN_LENGTH 10
 #define TREE_INPUTS  4
 #define NLAYERS      10
+#define SMALL_NBYTES 100
 
 /* One graph while it is made: the numbers of its tasks begin at `first`. */
 struct maker {
@@ -144,6 +145,46 @@ static void make_shuffle(struct maker *maker)
     }
 }
 
+static void make_broadcast(struct maker *maker)
+{
+    begin_task(maker, 0)->nbytes = (int64_t)maker->options->nbytes;
+    for (uint32_t i = 1; i < maker->count; i++) {
+        begin_task(maker, 1)->nbytes = SMALL_NBYTES;
+        depend(maker, maker->first);
+    }
+}
+
+static void begin_small_task(struct maker *maker, uint32_t layer, enum sim_role role)
+{
+    struct sim_task *task = begin_task(maker, layer);
+    task->role = role;
+    task->nbytes = SMALL_NBYTES;
+}
+
+static void make_written_sort(struct maker *maker)
+{
+    if (maker->count < 5) {
+        make_independent(maker);
+        return;
+    }
+    uint32_t nfiles = (maker->count - 2) / 3, nmaps = maker->count - 2 - 2 * nfiles;
+    uint32_t barrier = maker->first + nmaps;
+    for (uint32_t i = 0; i < nmaps; i++)
+        begin_task(maker, 0)->role = SIM_MAP;
+    begin_small_task(maker, 1, SIM_BARRIER);
+    for (uint32_t i = 0; i < nmaps; i++)
+        depend(maker, maker->first + i);
+    for (uint32_t i = 0; i < nfiles; i++) {
+        begin_task(maker, 2)->role = SIM_REDUCER;
+        depend(maker, barrier);
+        begin_small_task(maker, 3, SIM_WRITE);
+        depend(maker, barrier + 1 + 2 * i);
+    }
+    begin_small_task(maker, 4, SIM_PLAIN);
+    for (uint32_t i = 0; i < nfiles; i++)
+        depend(maker, barrier + 2 + 2 * i);
+}
+
 /* Returns the number of the barrier. */
 static uint32_t make_p2p_side(struct maker *maker, uint32_t layer, uint32_t ntransfers)
 {
@@ -214,6 +255,8 @@ static void (*const makers[SIM_NSHAPES])(struct maker *maker) = {
     [SIM_SHUFFLE] = make_shuffle,
     [SIM_TPCH_JOIN] = make_tpch_join,
     [SIM_P2P_JOIN] = make_p2p_join,
+    [SIM_BROADCAST] = make_broadcast,
+    [SIM_WRITTEN_SORT] = make_written_sort,
 };
 
 /* ---- all ---- */

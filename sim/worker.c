@@ -41,6 +41,8 @@ static void open_core(struct cluster *cluster, struct sim_worker *worker)
 
 static void close_core(struct sim_worker *worker)
 {
+    memory_free(worker->holds.memory, worker->referrals, sizeof(*worker->referrals));
+    worker->referrals = NULL;
     wkr_free(worker->core);
     worker->core = NULL;
     wkr_instructions_deinit(&worker->out);
@@ -213,7 +215,7 @@ static void execute(struct cluster *cluster, struct sim_worker *worker,
     const struct sim_task *task = sim_task_at(&cluster->work, number);
     struct occasion ends = occasion_of(worker, SIM_RUN_ENDS, cluster->now_us);
     int64_t takes_us = (int64_t)((double)task->takes_us * worker->slowness);
-    if (task->role == SIM_REDUCER && cluster->options->shape == SIM_TPCH_JOIN)
+    if (task->role == SIM_REDUCER && cluster->options->shape != SIM_SHUFFLE)
         takes_us += sim_fetch_shards(cluster, worker, task);
     ends.task = instruction->task.number;
     ends.run_id = instruction->run_id;
@@ -291,6 +293,8 @@ static void end_run(struct cluster *cluster, struct sim_worker *worker,
                                             : (struct wire_bytes){"(has failed)", 12});
     sim_worker_step(cluster, worker, &event, (struct wire_bytes){"ran", 3});
     wire_box_unref(executed->error);
+    if (task->role == SIM_WRITE && event.kind == WKR_EXECUTE_SUCCEEDED)
+        sim_note_write(cluster);
 }
 
 void sim_run_goes_on(struct cluster *cluster, const struct occasion *occasion)

@@ -48,7 +48,10 @@ typedef struct dk_cluster_options {
     const char *tls_ca_file;
     const char *tls_cert;
     const char *tls_key;
-    uint64_t reserved[13];
+    /* Not 0: the scheduler, its dashboard and the workers admit only processes of this user on this
+     * machine. 0: the setting distributed.comm.owner-only decides. It needs Linux (DK_ENOTSUP). */
+    uint64_t owner_only;
+    uint64_t reserved[12];
 } dk_cluster_options;
 
 /* Starts a scheduler in a thread of this process, and workers in forked processes. The workers know
@@ -102,7 +105,8 @@ typedef struct dk_worker_options {
     /* Called for each line of the log, for example with ("INFO", "distributed.worker", text), in
      * the thread that called dk_worker_run(). `self` is NULL. NULL: there is no log. */
     void (*log)(void *self, const char *level, const char *name, const char *text);
-    uint64_t reserved[16];
+    uint64_t owner_only; /* as in dk_cluster_options */
+    uint64_t reserved[15];
 } dk_worker_options;
 
 /* Runs a worker until it leaves the cluster, in the calling thread and in threads of its own. It
@@ -123,6 +127,14 @@ DK_API dk_status dk_worker_run(dk_context *dk, const dk_worker_options *options,
  *
  * Ownership: copies the string.   Thread: any. */
 DK_API void dk_worker_log(dk_context *dk, const char *level, const char *text);
+
+/* Sends a warning of the task that a worker runs in the calling thread to the clients that wait for
+ * its computation. With `classes` NULL, their dk_options.warnings gets it. Bindings pass the names
+ * of the warning's class and its bases instead, as in "builtins:FutureWarning builtins:Warning".
+ * Returns false, and does nothing, unless the thread runs a task of a cdask client.
+ *
+ * Ownership: copies the strings.   Thread: any. */
+DK_API bool dk_worker_warn(const char *text, const char *classes);
 
 /* ---- clients ---- */
 

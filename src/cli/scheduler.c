@@ -406,6 +406,7 @@ static const struct setting_table known_settings = {
         {"distributed.comm.default-scheme", "protocol", SETTING_VALUE},
         {"distributed.comm.tls", NULL, SETTING_ELSEWHERE},
         {"distributed.comm.require-encryption", NULL, SETTING_ELSEWHERE},
+        {SETTING_OWNER_ONLY, NULL, SETTING_ELSEWHERE},
         {0}},
     (const char *const[]){"distributed.scheduler", "distributed.comm", NULL}};
 

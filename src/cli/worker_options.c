@@ -590,6 +590,7 @@ static const struct setting_table known_settings = {
         {"temporary-directory", "local-directory", SETTING_VALUE},
         {"distributed.comm.tls", NULL, SETTING_ELSEWHERE},
         {"distributed.comm.require-encryption", NULL, SETTING_ELSEWHERE},
+        {SETTING_OWNER_ONLY, NULL, SETTING_ELSEWHERE},
         {"distributed.comm.default-scheme", NULL, SETTING_ELSEWHERE}, /* it is the scheduler's */
         {0}},
     (const char *const[]){"distributed.worker", "distributed.nanny", "distributed.comm", NULL}};

@@ -13,6 +13,7 @@ struct cluster_shape {
     int64_t thread_nbytes; /* the least limit for each thread of a worker */
     bool serves_shards;    /* scheduler and workers know barriers (shards.h) */
     bool stores_shards;    /* else: Dask's workers keep and serve map outputs as files */
+    bool spans_hosts;
 };
 
 static inline void cluster_shape_add(struct cluster_shape *shape, int32_t nthreads,

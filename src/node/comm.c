@@ -146,15 +146,28 @@ static dk_status send_handshake(struct comm *comm, dk_error *err)
     int protocol = comm->options.pickle_protocol ? comm->options.pickle_protocol : 4;
     const char *compression = comm->options.compression;
     const char *machine = comm->options.machine;
-    struct wire_entry entries[] = {
+    struct wire_entry entries[5] = {
         {wire_text("compression"), compression ? wire_text(compression) : wire_nil()},
         {wire_text("pickle-protocol"), wire_int(protocol)},
-        {wire_text("cdask-machine"), wire_text(machine ? machine : "")},
     };
-    struct wire_value handshake = wire_map(entries, machine && *machine ? 3 : 2);
+    uint32_t count = 2;
+    if (machine && *machine)
+        entries[count++] = (struct wire_entry){wire_text("cdask-machine"), wire_text(machine)};
+    if (comm->options.is_worker)
+        entries[count++] = (struct wire_entry){wire_text("cdask-worker"), wire_bool(true)};
+    if (comm->is_brief)
+        entries[count++] = (struct wire_entry){wire_text("cdask-brief"), wire_bool(true)};
+    struct wire_value handshake = wire_map(entries, count);
     comm->pickle_protocol = protocol;
     comm->compression = compression;
     return comm_send(comm, &handshake, err);
+}
+
+static bool is_between_hosts(const struct comm *comm)
+{
+    struct node_address own = {.host = ""};
+    return !comm->shares_machine && comm_local(comm, &own, NULL) == DK_OK &&
+           strcmp(own.host, comm->peer.host) != 0;
 }
 
 /* What both can do. Source: distributed.comm.core.Comm.handshake_configuration. */
@@ -171,6 +184,9 @@ static bool read_handshake(struct comm *comm, const struct wire_value *handshake
     const char *machine = comm->options.machine;
     comm->shares_machine =
         machine && *machine && wire_text_is(wire_find(handshake, "cdask-machine"), machine);
+    comm->has_worker = wire_is_true(wire_find(handshake, "cdask-worker"));
+    comm->has_remote_worker = comm->has_worker && is_between_hosts(comm);
+    comm->is_brief |= wire_is_true(wire_find(handshake, "cdask-brief"));
     return true;
 }
 
@@ -198,6 +214,8 @@ static void take_message(struct comm *comm)
     dk_status status = frame_reader_take(&comm->reader, &frames);
     if (status == DK_OK)
         status = message_decode(&message, frames, &err);
+    if (status == DK_OK && comm->options.is_worker)
+        status = comm_decode_data(comm, &message, &err);
     if (status != DK_OK)
         comm_fail(comm, status, "%s", status == DK_ENOMEM ? dk_status_text(status) : err.message);
     else if (comm->is_open)
@@ -381,4 +399,14 @@ const char *comm_compression(const struct comm *comm)
 bool comm_shares_machine(const struct comm *comm)
 {
     return comm->shares_machine;
+}
+
+bool comm_has_remote_worker(const struct comm *comm)
+{
+    return comm->has_remote_worker;
+}
+
+bool comm_is_brief(const struct comm *comm)
+{
+    return comm->is_brief;
 }

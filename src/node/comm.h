@@ -38,6 +38,9 @@ struct comm_options {
     int pickle_protocol;     /* 4 (the default), or 5: with buffers of their own */
     const char *compression; /* "lz4", ...; the default is none */
     const char *machine;     /* machine_name(), for peers that can share memory; NULL: none */
+    /* It is of a worker's pool, which decodes deltas, follows referrals and closes brief
+     * connections. */
+    bool is_worker;
 };
 
 /* Begins to connect to each of the addresses of the host in turn. Copies what it is given.
@@ -69,6 +72,9 @@ dk_status comm_send(struct comm *comm, const struct wire_value *root, dk_error *
 /* The same without a copy of large payloads, which are lent until `loan` is released. */
 dk_status comm_send_lent(struct comm *comm, const struct wire_value *root, struct loan loan,
                          dk_error *err) DK_NODISCARD;
+/* The same, delta-encoded if the peer is a remote worker and that pays. */
+dk_status comm_send_data(struct comm *comm, const struct wire_value *root, struct loan loan,
+                         dk_error *err) DK_NODISCARD;
 /* Sends `item` in an array, with all others that are pushed before the array is written. See
  * stream.h, whose users do this.   Errors: as comm_send(). */
 dk_status comm_push(struct comm *comm, const struct wire_value *item, dk_error *err) DK_NODISCARD;
@@ -97,6 +103,10 @@ int comm_pickle_protocol(const struct comm *comm);
 const char *comm_compression(const struct comm *comm); /* NULL: none */
 /* The peer can open what this process shares. */
 bool comm_shares_machine(const struct comm *comm);
+/* The peer `is_worker`, and connects from another address than ours. */
+bool comm_has_remote_worker(const struct comm *comm);
+/* Its listener is short of descriptors, and wants it closed after one answer. */
+bool comm_is_brief(const struct comm *comm);
 
 /* TLS was what failed: trying again will give the same. Until `closed` has returned. */
 bool comm_is_refused(const struct comm *comm);

@@ -48,6 +48,9 @@ struct comm {
     int pickle_protocol;
     const char *compression;
     bool shares_machine;
+    bool has_worker; /* the peer `is_worker` */
+    bool has_remote_worker;
+    bool is_brief;
     bool reads_in_place; /* what is being read, into the reader's room */
     dk_error why;
     void (*left)(void *self); /* an accepted comm tells its listener that it is gone */
@@ -70,6 +73,11 @@ void comm_fail(struct comm *comm, dk_status status, const char *format, ...) DK_
 /* connect.c: frees the attempts, if there are any. */
 void comm_attempts_free(struct comm *comm);
 dk_status comm_status_of(int uv_status);
+
+/* comm_delta.c: replaces a delta-encoded message by the original. After a failure there is neither.
+ * Errors: DK_EPARSE, DK_ENOMEM. */
+dk_status comm_decode_data(const struct comm *comm, struct message *message,
+                           dk_error *err) DK_NODISCARD;
 
 /* comm_write.c: writes at the end of this turn. */
 void comm_write_soon(struct comm *comm);

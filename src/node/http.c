@@ -1,6 +1,7 @@
 #include "node/http.h"
 
 #include <microhttpd.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/select.h>
@@ -36,7 +37,8 @@ struct http_server {
     struct memory *memory;
     struct http_options options;
     struct node_address address;
-    struct https *https; /* NULL: it is HTTP */
+    char host[ADDRESS_HOST_MAX + 1]; /* of the options, whose string does not stay */
+    struct https *https;             /* NULL: it is HTTP */
     struct MHD_Daemon *daemon;
     uv_poll_t poll;      /* the descriptor of its epoll, if there is one */
     uv_timer_t timer;    /* when it wants to look at its connections by itself */
@@ -329,13 +331,13 @@ static enum MHD_Result answer(struct http_server *server, struct MHD_Connection 
 }
 
 /* At once, so that nothing more is read, and the connection is closed. */
-static enum MHD_Result refuse_method(const struct http_server *server,
-                                     struct MHD_Connection *connection)
+static enum MHD_Result refuse(const struct http_server *server, struct MHD_Connection *connection,
+                              unsigned status, const char *why)
 {
     struct text body;
     text_init(&body, server->memory);
-    text_puts(&body, "Only GET and HEAD are allowed.\n");
-    enum MHD_Result result = send_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, TYPE_TEXT, &body);
+    text_puts(&body, why);
+    enum MHD_Result result = send_text(connection, status, TYPE_TEXT, &body);
     text_deinit(&body);
     return result;
 }
@@ -386,12 +388,27 @@ static void on_completed(void *self, struct MHD_Connection *connection, void **s
     *seen = NULL;
 }
 
+/* With HTTPS, the relay has the peer's socket and has checked its user. */
+static bool is_admitted(const struct http_server *server, struct MHD_Connection *connection)
+{
+    struct access *access = server->options.access;
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+    const char *host =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_HOST);
+    return (server->https || access_admits(access, info ? info->connect_fd : -1, false)) &&
+           access_admits_host(access, host, server->host, &server->address);
+}
+
 /* Called with the head of a request, and again when all of it is there. */
 static enum MHD_Result on_request(void *self, struct MHD_Connection *connection, const char *path,
                                   const char *method, const char *version, const char *upload,
                                   size_t *upload_nbytes, void **seen)
 {
     (void)version;
+    if (!*seen && !is_admitted(self, connection))
+        return refuse(self, connection, MHD_HTTP_FORBIDDEN,
+                      "Only the owner is admitted, at localhost or the dashboard's own address.\n");
     const struct http_page *page =
         strcmp(method, MHD_HTTP_METHOD_POST) == 0 ? find_post_page(self, path) : NULL;
     if (page) {
@@ -400,7 +417,8 @@ static enum MHD_Result on_request(void *self, struct MHD_Connection *connection,
         return serve_post(self, connection, page, part, seen);
     }
     if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
-        return refuse_method(self, connection);
+        return refuse(self, connection, MHD_HTTP_METHOD_NOT_ALLOWED,
+                      "Only GET and HEAD are allowed.\n");
     if (!*seen) {
         *seen = self;
         return MHD_YES;
@@ -525,6 +543,7 @@ static dk_status read_certificate(struct http_server *server, dk_error *err)
                                           .max_connections = CONNECTIONS_MAX,
                                           .stall_s = SILENCE_S,
                                           .unread_nbytes = UNREAD_NBYTES,
+                                          .access = server->options.access,
                                           .self = server,
                                           .accepted = on_decrypted_connection,
                                           .closed = on_part_closed};
@@ -625,6 +644,7 @@ dk_status http_server_new(uv_loop_t *loop, struct memory *memory,
     if (!server)
         return error_nomem(err);
     *server = (struct http_server){.loop = loop, .memory = memory, .options = *options};
+    snprintf(server->host, sizeof(server->host), "%s", options->host ? options->host : "");
     list_init(&server->readers);
     list_init(&server->calls);
     callers_init(&server->callers, memory);

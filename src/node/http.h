@@ -10,6 +10,7 @@
 #define NODE_HTTP_H
 
 #include "base/text.h"
+#include "node/access.h"
 #include "node/listening.h"
 #include "node/tls.h"
 #include "wire/value.h"
@@ -58,6 +59,7 @@ struct http_options {
     const struct http_file *files; /* these, too */
     size_t nfiles;
     const struct tls_files *tls; /* its certificate and key: then it is HTTPS. NULL: HTTP */
+    struct access *access;       /* outlives the server; NULL: everybody is admitted */
     void *self;
     void (*closed)(void *self); /* the last call: the server is gone when it returns */
 };

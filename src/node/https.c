@@ -286,6 +286,10 @@ static void on_connecting(uv_poll_t *poll, int status, int events)
         }
         return;
     }
+    if (!access_admits(https->options.access, client, false)) {
+        close(client);
+        return;
+    }
     (void)setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
     (void)setsockopt(client, SOL_SOCKET, SO_SNDBUF, &https->options.unread_nbytes, sizeof(int));
     if (https->ntunnels >= https->options.max_connections)

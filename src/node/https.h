@@ -8,6 +8,7 @@
 #include <uv.h>
 
 #include "base/memory.h"
+#include "node/access.h"
 #include "node/tls.h"
 
 struct https;
@@ -15,8 +16,9 @@ struct https;
 struct https_options {
     const struct tls_files *files; /* the certificate and its key; clients show none */
     unsigned max_connections;
-    unsigned stall_s;  /* a client that takes no bytes for so long is disconnected */
-    int unread_nbytes; /* the kernel's send buffer for a client */
+    unsigned stall_s;      /* a client that takes no bytes for so long is disconnected */
+    int unread_nbytes;     /* the kernel's send buffer for a client */
+    struct access *access; /* outlives the server; NULL: everybody is admitted */
     void *self;
     /* *Takes* `fd`, the plaintext side of a new connection. Closing it ends the connection. */
     void (*accepted)(void *self, int fd);

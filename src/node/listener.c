@@ -16,6 +16,7 @@ struct guest {
     struct listener *listener;
     struct comm *comm;
     struct list link; /* of those that have not shaken hands; then alone */
+    bool is_brief;
 };
 
 struct listener {
@@ -27,10 +28,11 @@ struct listener {
     uv_tcp_t socket;
     uv_tcp_t spare; /* takes connections that are closed at once */
     bool is_turning_away;
-    bool has_more; /* a connection waits until `spare` is free */
+    bool has_more; /* a connection waits until `spare` is free, or a brief one ends */
     bool is_closing;
     struct list guests; /* that have not shaken hands */
     size_t ncomms;      /* accepted ones that are alive */
+    size_t nbrief;      /* of these */
     unsigned nusers;    /* until `closed`: the handles, and the guests in the list */
 };
 
@@ -68,11 +70,26 @@ void listener_close(struct listener *listener)
 
 /* ---- guests ---- */
 
+static void take_connection(struct listener *listener);
+
+static void take_waiting_connection(struct listener *listener)
+{
+    bool has_more = listener->has_more;
+    listener->has_more = false;
+    if (has_more && !listener->is_closing)
+        take_connection(listener);
+}
+
 static void on_opened(void *self)
 {
     struct guest *guest = self;
     struct listener *listener = guest->listener;
     list_remove(&guest->link);
+    if (guest->is_brief && !guest->comm->has_worker) { /* which may stay for ever */
+        guest->is_brief = false;
+        listener->nbrief--;
+        take_waiting_connection(listener);
+    }
     listener->events.accepted(listener->events.self, guest->comm);
     leave(listener);
 }
@@ -92,8 +109,10 @@ static void on_left(void *self)
     struct listener *listener = guest->listener;
     bool was_listed = !list_is_empty(&guest->link);
     list_remove(&guest->link);
+    listener->nbrief -= guest->is_brief;
     memory_free(listener->memory, guest, sizeof(*guest));
     listener->ncomms--;
+    take_waiting_connection(listener);
     if (was_listed)
         leave(listener);
     else
@@ -141,12 +160,22 @@ static bool is_nearly_last(const struct comm *comm)
            getrlimit(RLIMIT_NOFILE, &limit) == 0 && (rlim_t)fd + FILES_LEFT >= limit.rlim_cur;
 }
 
+static bool is_admitted(const struct listener *listener, const struct comm *comm)
+{
+    uv_os_fd_t fd = -1;
+    (void)uv_fileno((const uv_handle_t *)&comm->tcp, &fd);
+    return access_admits(listener->options.access, fd, listener->options.protocol == NODE_TLS);
+}
+
 static void welcome(struct guest *guest)
 {
     struct listener *listener = guest->listener;
     struct comm *comm = guest->comm;
     list_append(&listener->guests, &guest->link);
     listener->nusers++;
+    size_t kept_max = listener->options.kept_max;
+    guest->is_brief = comm->is_brief = kept_max && listener->ncomms - listener->nbrief >= kept_max;
+    listener->nbrief += guest->is_brief;
     listener->ncomms++;
     comm_begin(comm);
     int status = uv_tcp_init(listener->loop, &comm->tcp);
@@ -159,7 +188,9 @@ static void welcome(struct guest *guest)
         status = find_peer(comm, listener->options.protocol);
     if (status == 0 && is_nearly_last(comm))
         status = UV_EMFILE;
-    if (status == 0)
+    if (status == 0 && !is_admitted(listener, comm))
+        comm_close(comm);
+    else if (status == 0)
         status = comm_start(comm, true);
     if (status < 0)
         comm_fail(comm, comm_status_of(status), "not accepted: %s%s", uv_strerror(status),
@@ -168,15 +199,11 @@ static void welcome(struct guest *guest)
 
 /* ---- connections ---- */
 
-static void take_connection(struct listener *listener);
-
 static void on_turned_away(uv_handle_t *handle)
 {
     struct listener *listener = handle->data;
-    bool has_more = listener->has_more;
-    listener->is_turning_away = listener->has_more = false;
-    if (has_more && !listener->is_closing)
-        take_connection(listener);
+    listener->is_turning_away = false;
+    take_waiting_connection(listener);
     leave(listener);
 }
 
@@ -200,7 +227,8 @@ static void tell_refused(const struct listener *listener, dk_status status, cons
 
 static void take_connection(struct listener *listener)
 {
-    if (listener->is_turning_away) {
+    if (listener->is_turning_away ||
+        (listener->nbrief && listener->nbrief >= listener->options.kept_max)) {
         listener->has_more = true;
         return;
     }

@@ -5,6 +5,7 @@
 #ifndef NODE_LISTENER_H
 #define NODE_LISTENER_H
 
+#include "node/access.h"
 #include "node/comm.h"
 
 struct listener;
@@ -15,6 +16,10 @@ struct listener_options {
     struct node_ports ports; /* {0, 0}: any that is free */
     struct comm_options comm;
     size_t comms_max; /* accepted ones beyond so many are closed at once; 0: no limit */
+    /* Beyond so many, connections of workers are brief (comm_is_brief()). While as many brief ones
+     * are open, further peers wait in the kernel's backlog. 0: no limit. */
+    size_t kept_max;
+    struct access *access; /* outlives the listener; NULL: everybody is admitted */
 };
 
 struct listener_events {

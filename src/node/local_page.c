@@ -33,6 +33,7 @@ struct local_page {
     uv_async_t stop;
     uv_timer_t tick;
     struct http_server *server;
+    struct access access;
     double started_s;
 };
 
@@ -168,9 +169,11 @@ static dk_status open_server(struct local_page *page, const char *address, dk_er
                                 .npages = NPAGES,
                                 .files = page_files,
                                 .nfiles = page_nfiles,
+                                .access = &page->access,
                                 .self = page};
     if (address)
         DK_TRY(dashboard_place_parse(address, &place, err));
+    DK_TRY(access_configure(&page->access, err));
     DK_TRY(dashboard_open(&page->loop, page->memory, &place, &http, &page->server, warning, err));
     dashboard_link(page->server, NULL, page->link);
     return DK_OK;

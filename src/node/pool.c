@@ -221,6 +221,10 @@ static void on_received(void *self, struct message *message)
     make_idle(line);
     if (call->question.confirms && wire_text_is(wire_find(&message->root, "status"), "OK"))
         say_ok(line);
+    if (comm_is_brief(line->comm)) {
+        make_busy(line);
+        comm_finish(line->comm);
+    }
     dk_status status = reply_check(&message->root, line->address.text, &why);
     struct pool *pool = line->pool;
     serve_next(pool);
@@ -426,7 +430,7 @@ dk_status pool_new(uv_loop_t *loop, struct memory *memory, const struct pool_opt
     list_init(&pool->waiting);
     for (size_t i = 0; i < NBUCKETS; i++)
         list_init(&pool->idle[i]);
-    if (!pool->options.comms_max)
+    if (!pool->options.comms_max || pool->options.comms_max > COMMS_MAX)
         pool->options.comms_max = COMMS_MAX;
     *out = pool;
     return DK_OK;

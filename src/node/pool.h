@@ -11,7 +11,7 @@ struct pool;
 
 struct pool_options {
     struct comm_options comm;
-    size_t comms_max; /* open at the same time; further questions wait. 0: 512, as Dask has it */
+    size_t comms_max; /* open at once; further questions wait. 0, and at most: 512, as in Dask */
 };
 
 /* A question that is not answered yet. */

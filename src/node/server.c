@@ -152,6 +152,11 @@ bool request_shares_machine(const struct request *request)
     return request->line && comm_shares_machine(request->line->comm);
 }
 
+bool request_is_from_remote_worker(const struct request *request)
+{
+    return request->line && comm_has_remote_worker(request->line->comm);
+}
+
 void request_on_gone(struct request *request, void (*gone)(void *self), void *self)
 {
     request->gone = gone;
@@ -200,7 +205,7 @@ static bool send_result(struct request *request, const struct wire_value *result
         return false;
     }
     struct comm *comm = request->line->comm;
-    dk_status status = comm_send_lent(comm, result, loan, &err);
+    dk_status status = comm_send_data(comm, result, loan, &err);
     if (status != DK_OK)
         send_failure(comm, error_reply_kind(status), err.message);
     return status == DK_OK;

@@ -59,6 +59,8 @@ const char *request_peer(const struct request *request);
 
 /* Whether who asks can open what this process shares, see comm_shares_machine(). */
 bool request_shares_machine(const struct request *request);
+/* See comm_has_remote_worker(). */
+bool request_is_from_remote_worker(const struct request *request);
 
 /* `gone` is called, once, when the peer goes before it is answered: whoever waits for something may
  * end the request right there. */

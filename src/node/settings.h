@@ -13,6 +13,9 @@
 
 /* Not one of Dask's: see core/speculation.h. */
 #define SETTING_SPECULATION "distributed.scheduler.speculative-assignment"
+/* Nor this one: see access.h. */
+#define SETTING_OWNER_ONLY  "distributed.comm.owner-only"
+#define VARIABLE_OWNER_ONLY "DASK_DISTRIBUTED__COMM__OWNER_ONLY"
 
 struct setting {
     const char *name;  /* "distributed.scheduler.worker-ttl", with hyphens or underscores */

@@ -84,7 +84,7 @@ def test_on_one_host(folder: pathlib.Path, tmp_path: pathlib.Path, name: str) ->
 
 @pytest.mark.parametrize("name", ["sort", "join"])
 def test_between_hosts(start: Callable, folder: pathlib.Path, tmp_path: pathlib.Path, name: str) -> None:  # noqa: F811
-    """The router counts the bytes, too: with headers, tasks and all else."""
+    """The router counts the bytes, too: with headers, tasks and all else, but with three bytes for each integer."""
     cluster = start(0)
     hosts = [cluster.network.add_host() for _ in range(NWORKERS)]
     for host in hosts:
@@ -94,4 +94,4 @@ def test_between_hosts(start: Callable, folder: pathlib.Path, tmp_path: pathlib.
     ports = pathlib.Path(f"/proc/{cluster.network.router.holder.pid}/net/dev").read_text()
     nbytes = sum(int(re.search(rf"{host.port}: *(\d+)", ports)[1]) for host in hosts)
     print(f"{nbytes:,} through the router")
-    assert 0.3 * NBYTES < nbytes <= NBYTES
+    assert 0.3 * 3 / 8 * NBYTES < nbytes <= NBYTES / 2

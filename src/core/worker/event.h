@@ -46,8 +46,9 @@ enum wkr_event_kind {
     /* The worker's own affairs. */
     WKR_PAUSE,
     WKR_UNPAUSE,
-    WKR_REJOIN,  /* a restarted scheduler: only results and running tasks stay */
-    WKR_DEADLINE /* the time that wkr_deadline_us() gave has come */
+    WKR_REJOIN,    /* a restarted scheduler: only results and running tasks stay */
+    WKR_GIVE_BACK, /* the scheduler is to place all tasks again that have not begun */
+    WKR_DEADLINE   /* the time that wkr_deadline_us() gave has come */
 };
 
 /* Smaller goes first: what the user says, the age of the graph, the place in it. */

@@ -307,6 +307,20 @@ static dk_status rejoin(struct wkr_step_context *step)
     return DK_OK;
 }
 
+static dk_status give_back(struct wkr_step_context *step)
+{
+    const enum wkr_state states[] = {WKR_WAITING, WKR_READY, WKR_CONSTRAINED};
+    for (size_t i = 0; i < sizeof(states) / sizeof(*states); i++) {
+        LIST_EACH (at, &step->worker->in_state[states[i]]) {
+            struct wkr_task *task = LIST_ENTRY(at, struct wkr_task, in_state);
+            if (!wkr_instruct(step, WKR_SEND_RESCHEDULE, task))
+                return DK_ENOMEM;
+            DK_TRY(wkr_recommend(step, task, WKR_RELEASED));
+        }
+    }
+    return DK_OK;
+}
+
 /* ---- ends of runs ---- */
 
 static dk_status execute_done(struct wkr_step_context *step)
@@ -573,6 +587,8 @@ static dk_status handle_known(struct wkr_step_context *step)
         return DK_OK;
     case WKR_REJOIN:
         return rejoin(step);
+    case WKR_GIVE_BACK:
+        return give_back(step);
     case WKR_DEADLINE:
         retry_busy_peers(step);
         return find_missing(step);

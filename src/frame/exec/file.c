@@ -2,8 +2,10 @@
 
 #include "base/error.h"
 #include "frame/expr/expression.h"
+#include "graph/task_warn.h"
 #include "graph/value.h"
 #include "io/parquet.h"
+#include "io/source_warnings.h"
 
 /* Takes the source, also on failure. */
 static struct frame_file *file_new(struct memory *memory, struct source *source)
@@ -49,6 +51,10 @@ static dk_status read_file(dk_context *dk, const void *bytes, size_t nbytes,
         source_unref(source);
         error_set(err, DK_EPARSE, "unexpected bytes after the description of a file");
         return DK_EPARSE;
+    }
+    if (source_set_warnings(source, warnings_for_tasks(dk)) != DK_OK) {
+        source_unref(source);
+        return error_nomem(err);
     }
     parquet_source_cache_footers(source, dk->expressions->footers);
     *out = file_new(dk->memory, source);

@@ -5,6 +5,7 @@
 #include "column/parallel_tables.h"
 #include "graph/context.h"
 #include "graph/task_parallel.h"
+#include "graph/task_warn.h"
 #include "graph/value.h"
 
 /* ---- the rows of all partitions ---- */
@@ -58,8 +59,9 @@ static void warn_of_large_side(const dk_task *task, dk_table *table)
         return;
     const char *unit = budget < 1000000 ? "kB" : "MB";
     double unit_nbytes = budget < 1000000 ? 1e3 : 1e6;
+    const dk_warnings warnings = warnings_for_tasks(task->context);
     warnings_tell(
-        &task->context->warnings,
+        &warnings,
         "a join holds its build side in memory, which takes %.0f %s, and the memory budget is %.0f "
         "%s. This is going to be slow: raise the budget, or filter that side. In merge(), but not "
         "in merge_asof(), broadcast=False (in C: .exchange = true) shuffles both sides instead.",

@@ -292,6 +292,25 @@ static const struct rowset *replace_by_shuffle(struct dag *dag, struct dag_node 
     return rows;
 }
 
+/* Between hosts, the copies of a build side that exceeds a task's input may be more bytes than
+ * shuffling both sides, twice where the order is observed. */
+static bool broadcast_sends_more(struct dag *dag, const struct dag_node *node)
+{
+    const struct regroup *regroup = node->rows->regroup;
+    const struct dk_expression *probe = regroup->inputs[join_of(regroup).probe];
+    const struct dk_expression *build = regroup->inputs[1 - join_of(regroup).probe];
+    double nrows = estimate_rows(dag, build->rows), nbytes = nrows * used_width(dag, build);
+    if (!(nbytes > TARGET_SMALL_NBYTES) || is_one_partition(build->rows) ||
+        is_made_of_categories(build->rows))
+        return false;
+    const struct cluster_shape *shape = target_shape(dag->target);
+    double both = nbytes + estimate_rows(dag, probe->rows) * used_width(dag, probe);
+    /* One worker collects the build side first. */
+    return shape->spans_hosts &&
+           nbytes + nrows * HASH_ENTRY_NBYTES > target_task_nbytes(dag->target) &&
+           nbytes * (shape->nworkers + 1) > both * (observes_probe_order(node) ? 2 : 1);
+}
+
 static dag_replace choose_replacement(struct dag *dag, const struct dag_node *node)
 {
     struct join join = join_of(node->rows->regroup);
@@ -305,7 +324,7 @@ static dag_replace choose_replacement(struct dag *dag, const struct dag_node *no
     if (!dag->target->is_cluster)
         return exceeds_budget(dag, build) ? replace_by_shuffle : NULL;
     enum strategy strategy = strategy_for_workers(dag, build);
-    if (strategy == SHUFFLE)
+    if (strategy == SHUFFLE || broadcast_sends_more(dag, node))
         return replace_by_shuffle;
     return strategy == BROADCAST_IF_SMALL ? replace_by_staged_join : NULL;
 }

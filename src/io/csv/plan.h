@@ -78,7 +78,7 @@ struct csv_source {
     struct source source;
     struct memory *memory;
     bool keeps_whole;            /* whole numbers stay so where some are missing */
-    const dk_warnings *warnings; /* who is told; NULL: nobody, as in other processes */
+    const dk_warnings *warnings; /* who is told; NULL: nobody */
     struct csv_source *whole;    /* what it is one file of, and whose arrays it uses; NULL: none */
     int32_t first_file;          /* its number there */
     struct csv_source *unsplit;  /* whose files it has in smaller blocks; NULL: none */

@@ -125,6 +125,7 @@ static dk_status init_client(dk_client *client, const char *address,
     vector_init(&client->released, client->memory, 1);
     vector_init(&client->scratch, client->memory, 1);
     list_init(&client->done);
+    client_warnings_init(&client->warnings, client->memory);
     vector_init(&client->events, client->memory, sizeof(struct wire_box *));
     list_init(&client->commands);
     recovery_init_client(client);
@@ -144,6 +145,7 @@ static void free_client(dk_client *client)
     vector_deinit(&client->results);
     vector_deinit(&client->released);
     events_deinit(client);
+    client_warnings_deinit(&client->warnings);
     vector_deinit(&client->scratch);
     pthread_cond_destroy(&client->changed);
     pthread_mutex_destroy(&client->lock);

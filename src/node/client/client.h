@@ -13,6 +13,7 @@
 
 #include "base/list.h"
 #include "core/lineage.h"
+#include "node/client/warnings.h"
 #include "node/dialect.h"
 #include "node/machine.h"
 #include "node/pool.h"
@@ -123,6 +124,7 @@ struct dk_client {
     struct list done; /* futures that were watched, in the order in which they came to be done */
     struct vector events; /* of struct wire_box *: that were subscribed to, the oldest first */
     bool is_unwatched;    /* nobody waits for these two any more */
+    struct client_warnings warnings;
 
     pthread_t thread;
     uv_loop_t loop;

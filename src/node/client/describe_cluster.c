@@ -1,5 +1,7 @@
 #include "node/client/describe_cluster.h"
 
+#include <string.h>
+
 #include "node/client/client.h"
 #include "payload/task.h"
 
@@ -22,6 +24,14 @@ static void add_worker(struct cluster_shape *shape, const struct wire_value *wor
     shape->serves_shards &= wire_find(wire_find(worker, "resources"), RESOURCE_NATIVE) != NULL;
     /* python/cdask/_on_dask/_scheduler_plugin.py marks the workers. */
     shape->stores_shards &= wire_find(worker, "cdask_stores_shards") != NULL;
+}
+
+static bool have_same_host(const struct wire_value *worker, const struct wire_value *other)
+{
+    struct wire_bytes a, b;
+    return !wire_read_text(wire_find(worker, "host"), &a) ||
+           !wire_read_text(wire_find(other, "host"), &b) ||
+           (a.nbytes == b.nbytes && memcmp(a.data, b.data, a.nbytes) == 0);
 }
 
 /* An adaptive cluster starts its first worker only when it has tasks, so the plan cannot wait for
@@ -48,8 +58,11 @@ void client_describe_cluster(dk_context *dk, const dk_get_options *options,
     const struct wire_value *workers = wire_find(&answer.root, "workers");
     bool is_native = client->scheduler.dialect == DIALECT_NATIVE;
     *out = (struct cluster_shape){.serves_shards = is_native, .stores_shards = !is_native};
-    for (uint32_t i = 0; workers && workers->kind == WIRE_MAP && i < workers->count; i++)
+    for (uint32_t i = 0; workers && workers->kind == WIRE_MAP && i < workers->count; i++) {
         add_worker(out, &workers->as.entries[i].value);
+        out->spans_hosts |=
+            !have_same_host(&workers->as.entries[0].value, &workers->as.entries[i].value);
+    }
     out->stores_shards &= out->nworkers > 0;
     if (!out->nworkers)
         add_expected_worker(out, memory_use(dk->memory).budget);

@@ -10,6 +10,8 @@
 dk_status dk_client_subscribe(dk_client *client, const char *topic, bool wants, dk_error *err)
 {
     struct question_form form;
+    if (strcmp(topic, "warn") == 0)
+        client->warnings.is_subscribed = wants;
     question_begin(&form, client, wants ? "subscribe-topic" : "unsubscribe-topic", 2);
     wire_put(&form.fields, "topic", wire_text(topic));
     wire_put(&form.fields, "client", wire_text(client->name));
@@ -25,9 +27,24 @@ static struct wire_box *take_oldest(dk_client *client)
     return oldest;
 }
 
+static struct wire_box *box_as_told(dk_client *client, const struct wire_value *message)
+{
+    const struct wire_value *event = wire_find(message, "event");
+    struct wire_entry fields[] = {{wire_text("topic"), wire_text("warn")},
+                                  {wire_text("event"), event ? *event : wire_nil()},
+                                  {wire_text("is_told"), wire_bool(true)}};
+    struct wire_value marked = wire_map(fields, 3);
+    return wire_box_new(client->memory, &marked);
+}
+
 dk_status events_take(dk_client *client, const struct wire_value *message)
 {
-    struct wire_box *box = wire_box_new(client->memory, message);
+    enum warning_fate fate = WARNING_PASSED;
+    DK_TRY(client_warnings_take(client, message, &fate));
+    if (fate == WARNING_DROPPED)
+        return DK_OK;
+    struct wire_box *box =
+        fate == WARNING_TOLD ? box_as_told(client, message) : wire_box_new(client->memory, message);
     if (!box)
         return DK_ENOMEM;
     pthread_mutex_lock(&client->lock);

@@ -235,6 +235,8 @@ dk_status client_gather(dk_client *client, dk_future *const *futures, size_t nfu
     if (status != DK_OK)
         drop_results(&gathering);
     memory_free(client->memory, gathering.is_there, nfutures);
+    if (!client->warnings.is_subscribed)
+        client_warnings_tell(client);
     return status;
 }
 

@@ -320,7 +320,10 @@ dk_status dk_get_distributed(dk_context *dk, const dk_graph *graph, const dk_tas
                          "no client is connected to a cluster: see dk_client_open()");
     dk_wait_options wait = wait_of(options);
     DK_TRY(begin_departure(&departure, client, graph, keys, nkeys, NAMES_OWN, &wait, err));
+    client->warnings.ncomputations++;
     dk_status status = depart(&departure, keys, nkeys, options, results, err);
+    client->warnings.ncomputations--;
+    client_warnings_tell(client);
     end_departure(&departure);
     return status;
 }

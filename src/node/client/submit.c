@@ -77,6 +77,7 @@ dk_status client_send_graph(dk_client *client, const struct outgoing_task *tasks
                             size_t nwanted, const dk_annotations *all, dk_error *err)
 {
     struct arena arena;
+    client->warnings.has_new_graph = true;
     if (client->scheduler.dialect != DIALECT_NATIVE)
         DK_TRY(client_check_runners(client, tasks, ntasks, err));
     if (client->scheduler.dialect == DIALECT_2022)

@@ -79,6 +79,7 @@ static dk_status read_options(const dk_cluster_options *options,
     if (!nthreads)
         nthreads = ncpus > nworkers ? ncpus / nworkers : 1;
     out->nthreads = (uint32_t)nthreads;
+    out->is_owner_only = options && options->owner_only;
     out->host = options && options->host ? options->host : "127.0.0.1";
     out->nworkers = options && options->no_workers ? 0 : (uint32_t)nworkers;
     out->memory_limit = limit > 0 ? limit
@@ -203,6 +204,7 @@ static dk_status start_scheduler(dk_cluster *cluster, const dk_cluster_options *
                                              .tls_files = &files,
                                              .host = host,
                                              .ports = {port, port},
+                                             .is_owner_only = given && given->owner_only,
                                              .closed = on_node_closed,
                                              .self = cluster};
     struct dashboard_place dashboard;

@@ -97,6 +97,7 @@ static dk_status choose(dk_context *dk, const dk_worker_options *options, struct
         .local_directory = default_spill_folder(),
         .death_timeout_s = options->death_timeout_s > 0 ? options->death_timeout_s : -1,
         .no_shared_memory = options->no_shared_memory,
+        .is_owner_only = options->owner_only != 0,
         .log = options->log ? log_line : NULL,
         .closed = on_closed,
         .self = run,

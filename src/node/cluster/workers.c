@@ -15,6 +15,7 @@
 #include "local/processes/fork.h"
 #include "node/nanny/nanny.h"
 #include "node/nanny/nursery.h"
+#include "node/settings.h"
 #include "node/worker/worker_node.h"
 #include "platform/files.h"
 #include "platform/process.h"
@@ -225,6 +226,8 @@ static int be_keeper(dk_context *dk, const struct cluster_workers_options *optio
     int nshort = 0, status = -1;
     process_set_death_signal(0);
     memory_inherit(dk->memory);
+    if (options->is_owner_only && setenv(VARIABLE_OWNER_ONLY, "true", 1) != 0)
+        return EXIT_FAILURE;
     if (!read_address(fd, address, sizeof(address)) ||
         node_address_parse(address, &group.scheduler, NULL) != DK_OK)
         return EXIT_FAILURE;

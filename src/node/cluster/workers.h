@@ -13,6 +13,7 @@ struct cluster_workers_options {
     uint32_t nthreads;
     int64_t memory_limit; /* 0: none */
     const char *host;     /* at which they listen */
+    bool is_owner_only;
 };
 
 struct cluster_workers {

@@ -21,6 +21,7 @@ struct nanny {
     struct nanny_options options;
     struct logs logs;
     uv_loop_t *loop;
+    struct access access;
     struct server *server;
     struct pool *pool; /* for `orders` */
     struct orders orders;

@@ -203,6 +203,11 @@ static void on_refused(void *self, const dk_error *why)
     nanny_say(self, "WARNING", "%s", why->message);
 }
 
+static void warn_of_visitor(void *self, const char *text)
+{
+    nanny_say(self, "WARNING", "%s", text);
+}
+
 static void on_order(void *self, struct request *request, const struct server_op *op)
 {
     struct nanny *nanny = self;
@@ -218,6 +223,7 @@ dk_status nanny_listen(struct nanny *nanny, dk_error *err)
         .protocol = nanny->options.protocol,
         .host = nanny->options.host,
         .ports = nanny->options.ports,
+        .access = &nanny->access,
         .comm = {.limits = {NFRAMES_MAX, NBYTES_MAX},
                  .open_ms = OPEN_MS,
                  .tls = nanny->options.tls},
@@ -228,6 +234,8 @@ dk_status nanny_listen(struct nanny *nanny, dk_error *err)
                                    .norders = sizeof(orders) / sizeof(*orders),
                                    .order = on_order,
                                    .closed = nanny_part_closed};
+    nanny->access = (struct access){.warn = warn_of_visitor, .self = nanny};
+    DK_TRY(access_configure(&nanny->access, err));
     DK_TRY(pool_new(nanny->loop, nanny->options.memory, &pool, &nanny->pool, err));
     nanny->nopen++;
     orders_init(&nanny->orders, &nanny->options.orders, nanny->loop, nanny->options.memory,

@@ -235,16 +235,25 @@ void coordination_look(struct scheduler_node *node)
         step(node->coordination, &event);
 }
 
+static void log_event(struct scheduler_node *node, const char *topic, struct wire_value what)
+{
+    struct wire_entry fields[] = {{wire_text("topic"), wire_text(topic)}, {wire_text("msg"), what}};
+    struct wire_value message = wire_map(fields, 2);
+    struct coord_event event = {.kind = COORD_LOG, .message = &message};
+    step(node->coordination, &event);
+}
+
 void coordination_log(struct scheduler_node *node, const char *topic, const char *action,
                       const char *name, const char *value)
 {
     struct wire_entry what[] = {{wire_text("action"), wire_text(action)},
                                 {wire_text(name), value ? wire_text(value) : wire_nil()}};
-    struct wire_entry fields[] = {{wire_text("topic"), wire_text(topic)},
-                                  {wire_text("msg"), wire_map(what, 2)}};
-    struct wire_value message = wire_map(fields, 2);
-    struct coord_event event = {.kind = COORD_LOG, .message = &message};
-    step(node->coordination, &event);
+    log_event(node, topic, wire_map(what, 2));
+}
+
+void coordination_warn(struct scheduler_node *node, const char *text)
+{
+    log_event(node, "warn", wire_text(text));
 }
 
 void coordination_write_metrics(const struct scheduler_node *node, struct text *out)

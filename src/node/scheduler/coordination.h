@@ -30,5 +30,7 @@ void coordination_write_metrics(const struct scheduler_node *node, struct text *
 /* Logs {"action": action, NAME: value} under the topic; `value` may be NULL. */
 void coordination_log(struct scheduler_node *node, const char *topic, const char *action,
                       const char *name, const char *value);
+/* Logs a warning under the topic "warn", which the clients of Python show. */
+void coordination_warn(struct scheduler_node *node, const char *text);
 
 #endif

@@ -169,6 +169,7 @@ static void on_closed(void *self)
 dk_status scheduler_open_dashboard(struct scheduler_node *node, dk_error *err)
 {
     struct http_options http = {.host = node->options.host,
+                                .access = &node->access,
                                 .pages = pages,
                                 .npages = count_pages(node),
                                 .files = page_files,

@@ -63,6 +63,7 @@ struct scheduler_node {
     uv_loop_t *loop;
     struct scheduler_node_options options;
     struct logs logs;
+    struct access access;
     struct server *server;
     struct http_server *dashboard; /* NULL: none */
     char dashboard_link[DASHBOARD_LINE_MAX];

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/time.h"
+#include "core/scheduler/interest.h"
 #include "node/scheduler/coordination.h"
 #include "node/scheduler/large_graph.h"
 #include "node/scheduler/parts.h"
@@ -159,6 +161,28 @@ static bool take_message(struct peer *peer, const struct wire_value *message,
     return status != DK_ENOTSUP;
 }
 
+/* A task's warning goes only to the clients that wait for it. False: it is another event. */
+static bool forward_warning(struct scheduler_node *node, const struct wire_value *message)
+{
+    const struct wire_value *key = wire_find(message, "key"), *warning = wire_find(message, "msg");
+    if (!key || !warning || key_pack(key, &node->scratch, NULL) != DK_OK)
+        return false;
+    struct wire_bytes wanted = sched_wanted_descendant(
+        node->sched, (struct wire_bytes){node->scratch.data, node->scratch.count});
+    struct wire_value items[] = {wire_float(time_wall_s()), *warning};
+    struct wire_entry fields[] = {{wire_text("op"), wire_text("event")},
+                                  {wire_text("topic"), wire_text("warn")},
+                                  {wire_text("event"), wire_array(items, 2)}};
+    struct wire_value event = wire_map(fields, 3);
+    for (uint32_t id = 0; wanted.nbytes && id < node->client_peers.count; id++) {
+        struct peer *client = scheduler_peer_of_client(node, id);
+        if (client && sched_is_wanted(node->sched, wanted, id) &&
+            stream_push(&client->stream, &event, NULL) != DK_OK)
+            comm_close(client->stream.comm);
+    }
+    return true;
+}
+
 static void on_worker_message(void *self, const struct wire_value *message)
 {
     struct peer *peer = self;
@@ -171,7 +195,7 @@ static void on_worker_message(void *self, const struct wire_value *message)
         wire_text_is(wire_find(message, "status"), "closing_gracefully"))
         peer->has_said_bye = true;
     bool is_taken = take_message(peer, message, sched_decode_worker);
-    if (!is_taken && wire_text_is(op, "log-event"))
+    if (!is_taken && wire_text_is(op, "log-event") && !forward_warning(peer->node, message))
         coordination_take(peer, message);
     else if (wire_text_is(op, "task-finished") || wire_text_is(op, "task-erred"))
         coordination_note_task(peer->node, message);

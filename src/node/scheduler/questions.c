@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "core/scheduler/progress.h"
+#include "core/scheduler/interest.h"
 #include "node/scheduler/asking.h"
 #include "node/scheduler/recovery.h"
 
@@ -75,6 +76,15 @@ static void ncores(void *self, struct request *request)
 static void ncores_running(void *self, struct request *request)
 {
     ask_workers(self, request, SCHED_NCORES_RUNNING);
+}
+
+static void needs_worker(void *self, struct request *request)
+{
+    struct scheduler_node *node = self;
+    uint32_t worker = scheduler_find_worker(node, wire_find(request_message(request), "address"));
+    struct wire_value answer =
+        wire_bool(worker != SCHED_NOBODY && sched_needs_worker(node->sched, worker));
+    request_reply(request, &answer);
 }
 
 static void has_what(void *self, struct request *request)
@@ -372,6 +382,7 @@ const struct server_op scheduler_ops[] = {
     {"identity", identity},
     {"ncores", ncores},
     {"ncores_running", ncores_running},
+    {"needs_worker", needs_worker},
     {"has_what", has_what},
     {"who_has", who_has},
     {"processing", processing},

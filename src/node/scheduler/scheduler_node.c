@@ -249,12 +249,19 @@ static void on_timer_closed(uv_handle_t *handle)
     scheduler_part_closed(handle->data);
 }
 
+static void warn_of_visitor(void *self, const char *text)
+{
+    scheduler_log(self, "WARNING", "%s", text);
+    coordination_warn(self, text);
+}
+
 static dk_status start_server(struct scheduler_node *node, dk_error *err)
 {
     struct listener_options listener = {
         .protocol = node->options.protocol,
         .host = node->options.host,
         .ports = node->options.ports,
+        .access = &node->access,
         .comm = {.limits = {MESSAGE_NFRAMES_MAX, MESSAGE_NBYTES_MAX},
                  .open_ms = HANDSHAKE_MS,
                  .pickle_protocol = 5,
@@ -269,6 +276,9 @@ static dk_status start_server(struct scheduler_node *node, dk_error *err)
     if (vector_append(&node->ops, scheduler_ops, scheduler_nops) != DK_OK ||
         coordination_add_ops(&node->ops) != DK_OK)
         return error_nomem(err);
+    node->access = (struct access){
+        .is_owner_only = node->options.is_owner_only, .warn = warn_of_visitor, .self = node};
+    DK_TRY(access_configure(&node->access, err));
     return server_new(node->loop, node->memory, &listener, node->ops.data, node->ops.count, events,
                       &node->server, err);
 }

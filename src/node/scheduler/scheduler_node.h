@@ -27,6 +27,7 @@ struct scheduler_node_options {
     bool recovers;           /* after a crash, cdask's peers wait for a restart at its address */
     bool has_http_api;       /* the dashboard serves /api/v1 */
     bool is_validated;       /* checks the whole state after every event: for tests and debugging */
+    bool is_owner_only;      /* whatever the settings say: see access.h */
     /* A line for the log ("INFO", "distributed.scheduler", text). NULL: none. */
     void (*log)(void *self, const char *level, const char *name, const char *text);
     void (*closed)(void *self); /* the last call: the node is gone when it returns; may be NULL */

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "core/worker/messages.h"
+#include "graph/task_warn.h"
 #include "graph/value.h"
 #include "node/reply.h"
 #include "node/share.h"
@@ -61,6 +62,7 @@ struct run {
     dk_value result;
     dk_value type; /* as content's */
     struct raised raised;
+    struct vector warnings;
     int64_t nbytes;
     atomic_ullong thread;           /* 0: it has not begun */
     _Atomic(const char *) function; /* its name; NULL: it was not called yet */
@@ -181,6 +183,7 @@ static dk_status read_argument(struct run *run, struct wire_bytes key, dk_value 
         dk_status status = make_value(run, argument);
         if (status != DK_OK) {
             error_prefix(&run->err, "the result of %s", name);
+            run->is_rescheduled = worker_disk_recovers(run->node, argument->spilled);
             return status;
         }
         argument->has_value = argument->is_read = true;
@@ -316,6 +319,11 @@ static dk_status fetch_buffers(void *self, struct wire_value names, dk_value *ou
     return status;
 }
 
+static void keep_warning(void *self, const char *text, const char *classes)
+{
+    worker_keep_warning(self, text, classes);
+}
+
 static dk_status compute(struct run *run)
 {
     const struct task_buffer_source buffers = {fetch_buffers, run};
@@ -330,7 +338,10 @@ static dk_status compute(struct run *run)
             payload_unpack_task(run->node->options.context, payload, &buffers, &task, &run->err));
     else
         DK_TRY(read_dasks(run, &task));
+    const struct warning_sink sink = {keep_warning, &run->warnings};
+    warning_sink_set(is_ours ? &sink : NULL);
     dk_status status = call(run, &task);
+    warning_sink_set(NULL);
     payload_task_deinit(&task);
     return status;
 }
@@ -371,6 +382,7 @@ static void free_run(struct run *run)
     dk_value_unref(run->type);
     wire_box_unref(run->run_spec);
     raised_deinit(&run->raised);
+    vector_deinit(&run->warnings);
     profile_deinit(&run->profile);
     arena_deinit(&run->arena);
     memory_free(memory, run, sizeof(*run));
@@ -557,6 +569,8 @@ static void finish_run(struct job *job)
         worker_hold_foreign(run->node, &run->foreign);
         return;
     }
+    if (is_wanted(run) && run->warnings.count)
+        worker_send_warnings(run->node, run->task, &run->warnings);
     if (is_wanted(run))
         report(run);
     free_run(run);
@@ -647,6 +661,7 @@ dk_status worker_execute(struct worker_node *node, const struct wkr_instruction 
     run->run_spec = wire_box_ref(wkr_task_run_spec(node->core, run->task));
     run->result = run->type = dk_value_null();
     raised_init(&run->raised, node->memory);
+    vector_init(&run->warnings, node->memory, 1);
     profile_init(&run->profile, node->memory);
     profiler_watch(node->profiler);
     worker_keep_pages(node, true);

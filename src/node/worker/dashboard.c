@@ -77,6 +77,7 @@ static const struct http_page pages[] = {
 dk_status worker_open_dashboard(struct worker_node *node, dk_error *err)
 {
     struct http_options http = {.host = node->options.host,
+                                .access = &node->access,
                                 .pages = pages,
                                 .npages = sizeof(pages) / sizeof(*pages),
                                 .self = node,

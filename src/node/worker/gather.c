@@ -82,6 +82,9 @@ struct gather {
     uint32_t epoch;
     struct wkr_peer_id peer;
     uint64_t asked_ns;
+    struct arena arena;
+    struct wire_value keys;
+    uint32_t nhops; /* referrals that it has followed; 0: it asks `peer` itself */
 };
 
 /* What the answer brought, as the core and the store want it. */
@@ -229,60 +232,90 @@ static void take_answer(struct gather *gather, struct held *held)
     }
 }
 
+static void free_gather(struct gather *gather)
+{
+    arena_deinit(&gather->arena);
+    memory_free(gather->node->memory, gather, sizeof(*gather));
+}
+
+static void on_answer(void *self, struct message *answer, const dk_error *why);
+
+/* Dask's workers refuse unknown fields, but only a holder that has referred us is insisted on. */
+static dk_status ask(struct gather *gather, struct wire_bytes address, bool insists, dk_error *err)
+{
+    struct worker_node *node = gather->node;
+    bool may_map = !node->cannot_map && worker_may_map(node);
+    struct wire_entry fields[] = {
+        {wire_text("op"), wire_text("get_data")},
+        {wire_text("keys"), gather->keys},
+        {wire_text("who"), may_map ? wire_text(node->address) : wire_nil()},
+        {wire_text("reply"), wire_bool(true)},
+        {wire_text("insists"), wire_bool(true)}};
+    struct wire_value message = wire_map(fields, insists ? 5 : 4);
+    struct pool_question asked = {
+        .message = &message, .confirms = true, .answered = on_answer, .self = gather};
+    char *text = arena_text(&gather->arena, address.data, address.nbytes);
+    if (!text)
+        return error_nomem(err);
+    DK_TRY(node_address_parse(text, &asked.address, err));
+    gather->asked_ns = uv_hrtime();
+    return pool_ask(node->pool, &asked, NULL, err);
+}
+
+static bool has_all_keys(const struct gather *gather, const struct wire_value *answer)
+{
+    const struct wire_value *data = wire_find(answer, "data"),
+                            *shared = wire_find(answer, "shared");
+    return data && data->count + (shared ? shared->count : 0) == gather->keys.count;
+}
+
+/* The core knows only the peer that it has chosen, so a referral that fails leads back to that one.
+ * `answer` may be NULL. False: the gather is over. */
+static bool follow_referral(struct gather *gather, const struct wire_value *answer)
+{
+    struct wire_bytes holder;
+    if (answer && wire_read_text(wire_find(answer, "holder"), &holder) &&
+        gather->nhops++ < REFERRAL_HOPS_MAX && ask(gather, holder, false, NULL) == DK_OK)
+        return true;
+    if (!gather->nhops || (answer && has_all_keys(gather, answer)))
+        return false;
+    gather->nhops = 0;
+    return ask(gather, wkr_peer_address(gather->node->core, gather->peer), true, NULL) == DK_OK;
+}
+
 static void on_answer(void *self, struct message *answer, const dk_error *why)
 {
     struct gather *gather = self;
     struct worker_node *node = gather->node;
     struct held *held = answer ? held_new(node->memory, answer) : NULL;
-    if (node->status != WORKER_CLOSING && gather->epoch == node->epoch) {
-        if (held && !why) {
-            take_answer(gather, held);
-        } else {
-            worker_log(node, "WARNING", "get_data: %s",
-                       why ? why->message : dk_status_text(DK_ENOMEM));
-            tell_failure(gather, WKR_GATHER_NETWORK_FAILED, "gather-dep-failed", NULL);
-        }
+    bool is_wanted = node->status != WORKER_CLOSING && gather->epoch == node->epoch;
+    if (is_wanted && follow_referral(gather, held && !why ? &held->message.root : NULL)) {
+        held_unref(held);
+        return;
+    }
+    if (is_wanted && held && !why) {
+        take_answer(gather, held);
+    } else if (is_wanted) {
+        worker_log(node, "WARNING", "get_data: %s", why ? why->message : dk_status_text(DK_ENOMEM));
+        tell_failure(gather, WKR_GATHER_NETWORK_FAILED, "gather-dep-failed", NULL);
     }
     held_unref(held);
-    memory_free(node->memory, gather, sizeof(*gather));
+    free_gather(gather);
 }
 
-static struct wire_value question(struct worker_node *node,
-                                  const struct wkr_instruction *instruction,
-                                  struct wire_builder *builder)
-{
-    const struct wkr_task_id *tasks = wkr_instruction_tasks(&node->instructions, instruction);
-    struct wire_filling keys = wire_begin_array(builder, instruction->ntasks);
-    struct wire_filling message = wire_begin_map(builder, 4);
-    for (uint32_t i = 0; i < instruction->ntasks; i++)
-        wire_add(&keys, wire_packed(wkr_task_key(node->core, tasks[i])));
-    wire_put(&message, "op", wire_text("get_data"));
-    wire_put(&message, "keys", wire_end_array(&keys));
-    wire_put(&message, "who",
-             !node->cannot_map && worker_may_map(node) ? wire_text(node->address) : wire_nil());
-    wire_put(&message, "reply", wire_bool(true));
-    return wire_end_map(&message);
-}
-
-static dk_status ask(struct gather *gather, const struct wkr_instruction *instruction,
-                     dk_error *err)
+/* The core keeps the keys of tasks that are in flight. */
+static dk_status begin_gather(struct gather *gather, const struct wkr_instruction *instruction,
+                              dk_error *err)
 {
     struct worker_node *node = gather->node;
-    struct wire_bytes address = wkr_peer_address(node->core, instruction->peer);
-    struct pool_question asked = {.confirms = true, .answered = on_answer, .self = gather};
-    struct arena arena;
-    arena_init(&arena, node->memory);
-    struct wire_builder builder = {&arena, false};
-    struct wire_value message = question(node, instruction, &builder);
-    char *text = arena_text(&arena, address.data, address.nbytes);
-    dk_status status = builder.failed || !text ? DK_ENOMEM : DK_OK;
-    asked.message = &message;
-    if (status == DK_OK)
-        status = node_address_parse(text, &asked.address, err);
-    if (status == DK_OK)
-        status = pool_ask(node->pool, &asked, NULL, err);
-    arena_deinit(&arena);
-    return status;
+    const struct wkr_task_id *tasks = wkr_instruction_tasks(&node->instructions, instruction);
+    struct wire_builder builder = {&gather->arena, false};
+    struct wire_filling keys = wire_begin_array(&builder, instruction->ntasks);
+    for (uint32_t i = 0; i < instruction->ntasks; i++)
+        wire_add(&keys, wire_packed(wkr_task_key(node->core, tasks[i])));
+    gather->keys = wire_end_array(&keys);
+    return builder.failed ? error_nomem(err)
+                          : ask(gather, wkr_peer_address(node->core, gather->peer), false, err);
 }
 
 dk_status worker_gather(struct worker_node *node, const struct wkr_instruction *instruction)
@@ -291,11 +324,12 @@ dk_status worker_gather(struct worker_node *node, const struct wkr_instruction *
     struct gather *gather = memory_alloc(node->memory, sizeof(*gather));
     if (!gather)
         return DK_ENOMEM;
-    *gather = (struct gather){node, node->epoch, instruction->peer, uv_hrtime()};
-    dk_status status = ask(gather, instruction, &err);
+    *gather = (struct gather){.node = node, .epoch = node->epoch, .peer = instruction->peer};
+    arena_init(&gather->arena, node->memory);
+    dk_status status = begin_gather(gather, instruction, &err);
     if (status != DK_OK) {
         worker_log(node, "WARNING", "get_data: %s", err.message);
-        memory_free(node->memory, gather, sizeof(*gather));
+        free_gather(gather);
     }
     return status;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/hash.h"
 #include "core/worker/decode.h"
 #include "graph/host_thread.h"
 #include "node/aside.h"
@@ -31,6 +32,9 @@ struct shipment {
     dk_status status;
     dk_error err;
     char peer[ADDRESS_TEXT_MAX];
+    uint64_t signature;     /* of its results */
+    struct list link;       /* among the node's shipments, until the peer confirms it */
+    struct vector referred; /* of struct request *: they are referred to the peer after that */
 };
 
 static void leave(struct shipment *shipment)
@@ -41,7 +45,67 @@ static void leave(struct shipment *shipment)
     for (size_t i = 0; i < shipment->nparcels; i++)
         parcel_deinit(&shipment->parcels[i]);
     arena_deinit(&shipment->arena);
+    vector_deinit(&shipment->referred);
     memory_free(memory, shipment, sizeof(*shipment));
+}
+
+/* ---- referrals (core/worker/referrals.h) ---- */
+
+/* `holder` has the results, too; NULL: the peer should ask again later. */
+static void say_busy(struct request *request, const char *holder)
+{
+    struct wire_entry fields[] = {{wire_text("status"), wire_text("busy")},
+                                  {wire_text("holder"), wire_text(holder ? holder : "")}};
+    struct wire_value answer = wire_map(fields, holder ? 2 : 1);
+    request_reply(request, &answer);
+}
+
+static void answer_referred(struct shipment *shipment, bool has_arrived)
+{
+    list_remove(&shipment->link);
+    if (!has_arrived)
+        referrals_forget(&shipment->node->referrals, wire_bytes_of(shipment->peer));
+    for (size_t i = 0; i < shipment->referred.count; i++)
+        say_busy(((struct request **)shipment->referred.data)[i],
+                 has_arrived ? shipment->peer : NULL);
+    shipment->referred.count = 0;
+}
+
+/* One that is on its way to `peer`. `like` NULL: with any results. */
+static struct shipment *find_shipment(struct worker_node *node, struct wire_bytes peer,
+                                      const struct shipment *like)
+{
+    LIST_EACH (at, &node->shipments) {
+        struct shipment *shipment = LIST_ENTRY(at, struct shipment, link);
+        if ((!like || shipment->signature == like->signature) &&
+            strlen(shipment->peer) == peer.nbytes &&
+            memcmp(shipment->peer, peer.data, peer.nbytes) == 0)
+            return shipment;
+    }
+    return NULL;
+}
+
+void worker_forget_recipient(struct worker_node *node, struct wire_bytes address)
+{
+    referrals_forget(&node->referrals, address);
+    for (struct shipment *shipment; (shipment = find_shipment(node, address, NULL));)
+        answer_referred(shipment, false);
+}
+
+/* False: the request is to be served here. */
+static bool refer(const struct shipment *shipment, bool is_named)
+{
+    const struct data_request asked = {
+        shipment->signature, shipment->nbytes, is_named ? shipment->peer : "",
+        wire_is_true(wire_find(request_message(shipment->request), "insists"))};
+    const char *holder = referrals_choose(&shipment->node->referrals, &asked);
+    if (!holder)
+        return false;
+    struct shipment *earlier = find_shipment(shipment->node, wire_bytes_of(holder), shipment);
+    if (earlier)
+        return vector_append(&earlier->referred, &shipment->request, 1) == DK_OK;
+    say_busy(shipment->request, holder);
+    return true;
 }
 
 /* ---- sending ---- */
@@ -71,16 +135,29 @@ static void on_confirmed(void *self, bool is_ok)
     node->outgoing_nbytes -= shipment->nbytes;
     if (!is_ok && node->status != WORKER_CLOSING)
         log_unconfirmed(shipment);
+    answer_referred(shipment, is_ok);
     leave(shipment);
 }
 
+static bool has_lost_file(const struct shipment *shipment)
+{
+    for (size_t i = 0; i < shipment->nparcels; i++)
+        if (worker_disk_recovers(shipment->node, shipment->parcels[i].spilled))
+            return true;
+    return false;
+}
+
+/* A result whose file is lost is about to be dropped, and computed again. */
 static void refuse(struct shipment *shipment)
 {
     shipment->err.status = shipment->status;
     shipment->node->noutgoing--;
     shipment->node->outgoing_nbytes -= shipment->nbytes;
-    request_fail(shipment->request, &shipment->err);
-    shipment->nusers = 1;
+    answer_referred(shipment, false);
+    if (has_lost_file(shipment))
+        say_busy(shipment->request, NULL);
+    else
+        request_fail(shipment->request, &shipment->err);
     leave(shipment);
 }
 
@@ -187,6 +264,7 @@ static void collect_one(struct shipment *shipment, struct wire_bytes key)
         shipment->parcels[shipment->nparcels++] =
             parcel_of(key, &stored->content, node->nspilled++);
     shipment->nbytes += stored->content.nbytes;
+    shipment->signature += hash_u64(stored->serial + 1);
     worker_count_use(node, &stored->content);
 }
 
@@ -219,13 +297,6 @@ static bool is_busy(const struct worker_node *node, const char *peer)
     return node->noutgoing >= limit;
 }
 
-static void say_busy(struct request *request)
-{
-    struct wire_entry entry = {wire_text("status"), wire_text("busy")};
-    struct wire_value answer = wire_map(&entry, 1);
-    request_reply(request, &answer);
-}
-
 /* A peer that cannot open what is shared does not say who it is. */
 static bool says_who(const struct request *request)
 {
@@ -250,15 +321,23 @@ void worker_get_data(void *self, struct request *request)
     struct shipment *shipment;
     if (is_busy(node, request_peer(request)) ||
         !(shipment = memory_calloc(node->memory, sizeof(*shipment)))) {
-        say_busy(request);
+        say_busy(request, NULL);
         return;
     }
     shipment->node = node;
     shipment->request = request;
+    shipment->nusers = 1;
+    vector_init(&shipment->referred, node->memory, sizeof(struct request *));
     arena_init(&shipment->arena, node->memory);
     shipment->may_share = request_shares_machine(request) && says_who(request);
     name_peer(shipment);
     shipment->status = collect(shipment);
+    if (shipment->status == DK_OK && request_is_from_remote_worker(request) &&
+        refer(shipment, says_who(request))) {
+        leave(shipment);
+        return;
+    }
+    list_append(&node->shipments, &shipment->link);
     node->noutgoing++;
     node->noutgoing_ever++;
     node->outgoing_nbytes += shipment->nbytes;

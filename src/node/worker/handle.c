@@ -169,8 +169,10 @@ void worker_handle(struct worker_node *node, struct wkr_event *event, struct wir
     }
     if (event->kind == WKR_REMOVE_WORKER)
         worker_note_leaving(node);
-    if (event->kind == WKR_REMOVE_WORKER && node->status != WORKER_CLOSING)
+    if (event->kind == WKR_REMOVE_WORKER && node->status != WORKER_CLOSING) {
         pool_abort_questions(node->pool, event->as.address);
+        worker_forget_recipient(node, event->as.address);
+    }
     if (event->kind == WKR_FREE_KEYS && wkr_counts(node->core).tasks[WKR_CANCELLED])
         worker_cancel_runs(node);
     set_deadline(node);

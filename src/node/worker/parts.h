@@ -3,6 +3,7 @@
 #ifndef NODE_WORKER_PARTS_H
 #define NODE_WORKER_PARTS_H
 
+#include "core/worker/referrals.h"
 #include "core/worker/worker.h"
 #include "graph/context.h"
 #include "graph/task.h"
@@ -13,6 +14,7 @@
 #include "node/server.h"
 #include "node/stream.h"
 #include "node/worker/bandwidth.h"
+#include "node/worker/disk.h"
 #include "node/worker/executor.h"
 #include "node/worker/host_io.h"
 #include "node/worker/spill_counts.h"
@@ -57,6 +59,7 @@ struct worker_node {
     uint64_t started_ms;
     struct frame_limits limits;
 
+    struct access access;
     struct server *server;
     struct http_server *dashboard; /* NULL: none */
     struct pool *pool;
@@ -136,6 +139,7 @@ struct worker_node {
     uint64_t nspilled;             /* ever begun */
     struct spill_folder spill_folder;
     struct spill_counts spill_counts;
+    struct disk_health disk;
     int64_t stuck_since_ms;  /* full, without anything that could change it; 0: it is not */
     atomic_bool refuses;     /* it has been so for too long: tasks fail instead of waiting */
     char spill_failure[512]; /* why the last result could not be written */
@@ -152,6 +156,8 @@ struct worker_node {
     uint64_t noutgoing_ever;      /* begun since the start */
     int64_t outgoing_nbytes;      /* of those on their way */
     int64_t outgoing_nbytes_ever; /* since the start */
+    struct list shipments;
+    struct referrals referrals;
 
     /* The end: worker_node.c */
     uv_timer_t lifetime;
@@ -322,10 +328,10 @@ dk_status worker_write_spilled(struct worker_node *node, uint64_t number,
                                const struct wire_value *value, struct spilled **out,
                                dk_error *err) DK_NODISCARD;
 /* As spilled_read(), and counts it.   Thread: any. */
-dk_status worker_read_spilled(struct worker_node *node, const struct spilled *spilled,
-                              struct held **out, dk_error *err) DK_NODISCARD;
+dk_status worker_read_spilled(struct worker_node *node, struct spilled *spilled, struct held **out,
+                              dk_error *err) DK_NODISCARD;
 /* As spilled_view_open(), and counts it.   Thread: any. */
-dk_status worker_view_spilled(struct worker_node *node, const struct spilled *spilled,
+dk_status worker_view_spilled(struct worker_node *node, struct spilled *spilled,
                               struct spilled_view *out, dk_error *err) DK_NODISCARD;
 /* A result was looked up: in memory, unless it is spilled, which is counted when it is read. */
 void worker_count_use(struct worker_node *node, const struct content *content);
@@ -368,6 +374,18 @@ void worker_learn(const struct claim *claim, int64_t nbytes, bool is_python);
 /* ---- get_data.c ---- */
 
 void worker_get_data(void *self, struct request *request);
+/* That worker has left: nobody is referred to it, or waits for a transfer to it. */
+void worker_forget_recipient(struct worker_node *node, struct wire_bytes address);
+
+/* ---- warnings.c ---- */
+
+/* Logs a warning about the worker itself, and sends it to all clients. */
+void worker_warn_all(struct worker_node *node, const char *text);
+/* Keeps a warning of a task in `warnings`, a vector of char.   Thread: the task's. */
+void worker_keep_warning(struct vector *warnings, const char *text, const char *classes);
+/* Called before the task's end is reported, so that clients have them before its result. */
+void worker_send_warnings(struct worker_node *node, struct wkr_task_id task,
+                          const struct vector *warnings);
 
 /* ---- link.c ---- */
 
@@ -399,6 +417,9 @@ void worker_end_task_log(struct worker_node *node);
 
 /* ---- worker_node.c ---- */
 
+/* A quarter of the process's descriptors. Outgoing, kept and brief connections each get so many
+ * (listener.h), which leaves the last quarter to tasks. */
+size_t worker_connections_max(void);
 /* What tasks may know of us.   Thread: any. */
 struct task_worker worker_for_tasks(const struct worker_node *node);
 

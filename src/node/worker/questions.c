@@ -367,12 +367,19 @@ static void on_order(void *self, struct request *request, const struct server_op
     orders_take(&node->orders, request, op, node);
 }
 
+static void warn_of_visitor(void *self, const char *text)
+{
+    worker_warn_all(self, text);
+}
+
 dk_status worker_serve(struct worker_node *node, dk_error *err)
 {
     struct listener_options options = {
         .protocol = node->options.scheduler.protocol,
         .host = node->options.host,
         .ports = node->options.ports,
+        .kept_max = worker_connections_max(),
+        .access = &node->access,
         .comm = {.limits = node->limits,
                  .open_ms = 10000,
                  .tls = node->options.tls,
@@ -386,6 +393,9 @@ dk_status worker_serve(struct worker_node *node, dk_error *err)
                                    .order = on_order,
                                    .blocked = node->options.blocked,
                                    .closed = worker_part_closed};
+    node->access = (struct access){
+        .is_owner_only = node->options.is_owner_only, .warn = warn_of_visitor, .self = node};
+    DK_TRY(access_configure(&node->access, err));
     return server_new(node->loop, node->memory, &options, ops, sizeof(ops) / sizeof(*ops), events,
                       &node->server, err);
 }

@@ -224,7 +224,9 @@ static dk_status take_own(struct attempt *attempt)
     executor_call_in_loop(fetch->node->executor, look_up_own, attempt);
     if (attempt->lookup_status != DK_OK)
         return attempt->lookup_status == DK_EKEY ? DK_OK : error_nomem(fetch->err);
-    DK_TRY(shard_lookup_read(&attempt->lookup, fetch->err));
+    dk_status status = shard_lookup_read(&attempt->lookup, fetch->err);
+    if (status != DK_OK)
+        return status == DK_EKEY ? DK_OK : status;
     for (size_t i = 0; i < attempt->own->count; i++) {
         fetch->pieces[attempt->own->places[i]] = dk_value_ref(attempt->lookup.pieces[i]);
         fetch->wanted[attempt->own->places[i]].is_there = true;

@@ -108,8 +108,10 @@ static dk_status read_from_disk(struct shard_lookup *lookup, size_t i, dk_error 
 {
     struct spilled_view view;
     uint64_t begun_ns = uv_hrtime();
-    DK_TRY(spilled_view_open(lookup->outputs[i].spilled, &view, err));
-    dk_status status = read_serialized(lookup, i, &view.message.root, err);
+    dk_status status = spilled_view_open(lookup->outputs[i].spilled, &view, err);
+    if (status != DK_OK)
+        return worker_disk_recovers(lookup->node, lookup->outputs[i].spilled) ? DK_EKEY : status;
+    status = read_serialized(lookup, i, &view.message.root, err);
     spilled_view_close(&view);
     spill_counts_add(&lookup->node->spill_counts, SPILL_DISK_READ,
                      dk_value_nbytes(lookup->pieces[i]), uv_hrtime() - begun_ns);

@@ -27,7 +27,8 @@ struct shard_lookup {
 dk_status shard_lookup_open(struct shard_lookup *lookup, struct worker_node *node,
                             const struct wire_bytes *keys, size_t count, int64_t from,
                             int64_t to) DK_NODISCARD;
-/* Fills `pieces`.   Thread: any.   Errors: DK_EIO, DK_EPARSE, DK_ENOMEM. */
+/* Fills `pieces`.   Thread: any.
+ * Errors: DK_EKEY (the file of one is lost), DK_EIO, DK_EPARSE, DK_ENOMEM. */
 dk_status shard_lookup_read(struct shard_lookup *lookup, dk_error *err) DK_NODISCARD;
 /* Thread: any. */
 void shard_lookup_close(struct shard_lookup *lookup);

@@ -39,6 +39,7 @@ struct leaving {
     dk_value value;
     struct wire_box *box;
     struct spilled *spilled; /* NULL: it could not be written */
+    bool has_disk_failed;
 };
 
 struct spill {
@@ -82,8 +83,12 @@ static void write_results(void *self)
     struct spill *spill = self;
     for (uint32_t i = 0; i < spill->count; i++) {
         dk_error err = {0};
-        if (pack_and_write(spill->node, &spill->results[i], &err) != DK_OK)
-            spill->err = err;
+        dk_status status = pack_and_write(spill->node, &spill->results[i], &err);
+        if (status == DK_OK)
+            continue;
+        spill->results[i].has_disk_failed = status == DK_EIO || status == DK_ENOFILE;
+        error_prefix(&err, "cannot spill a result");
+        spill->err = err;
     }
 }
 
@@ -103,10 +108,14 @@ static void take_spilled(struct worker_node *node, struct leaving *result, const
     if (!stored || stored->serial != result->serial)
         return; /* released meanwhile */
     stored->is_spilling = false;
+    if (result->has_disk_failed) {
+        worker_disk_fails(node, why->message);
+        return;
+    }
     if (!result->spilled) {
         list_remove(&stored->by_use); /* not again */
         snprintf(node->spill_failure, sizeof(node->spill_failure), "%.500s", why->message);
-        worker_log(node, "WARNING", "cannot spill a result: %s", why->message);
+        worker_log(node, "WARNING", "%s", why->message);
         return;
     }
     store_set_spilled(&node->store, stored, result->spilled);
@@ -169,8 +178,8 @@ static bool start_spill(struct spill *spill)
 
 /* ---- reading ---- */
 
-dk_status worker_read_spilled(struct worker_node *node, const struct spilled *spilled,
-                              struct held **out, dk_error *err)
+dk_status worker_read_spilled(struct worker_node *node, struct spilled *spilled, struct held **out,
+                              dk_error *err)
 {
     uint64_t begun_ns = uv_hrtime();
     DK_TRY(spilled_read(spilled, out, err));
@@ -179,7 +188,7 @@ dk_status worker_read_spilled(struct worker_node *node, const struct spilled *sp
     return DK_OK;
 }
 
-dk_status worker_view_spilled(struct worker_node *node, const struct spilled *spilled,
+dk_status worker_view_spilled(struct worker_node *node, struct spilled *spilled,
                               struct spilled_view *out, dk_error *err)
 {
     DK_TRY(spilled_view_open(spilled, out, err));
@@ -254,6 +263,8 @@ static bool may_write(const struct worker_node *node, const struct stored *store
 {
     double limit = (double)node->options.memory_limit;
     int64_t writing = node->spilling_nbytes + stored->content.nbytes;
+    if (!worker_disk_may_write(node))
+        return false;
     return !node->nspills || (node->nspills < SPILLS_MAX && (double)writing <= WRITING * limit);
 }
 
@@ -281,38 +292,50 @@ dk_status worker_refuse_full(const struct worker_node *node, dk_error *err)
                      *node->spill_failure ? node->spill_failure : "none of it can be spilled");
 }
 
+static double used_share(const struct worker_node *node)
+{
+    return (double)worker_used_nbytes(node) / (double)node->options.memory_limit;
+}
+
 /* Nothing that is under way will free memory: no task runs, and no result is being spilled. */
 static bool is_stuck(const struct worker_node *node)
 {
-    bool is_paused = node->status == WORKER_PAUSED && !node->is_away;
-    return (is_paused || worker_is_full(node)) && !node->nspills && !executor_njobs(node->executor);
+    bool is_paused = node->status == WORKER_PAUSED && used_share(node) > node->marks.pause;
+    bool is_spilling = node->nspills && !worker_disk_is_failing(node);
+    return (is_paused || worker_is_full(node)) && !is_spilling && !executor_njobs(node->executor);
 }
 
-/* What is full for good lets tasks fail, rather than wait for ever. */
+/* What is full for good lets tasks fail, rather than wait for ever. With a failing disk, the time
+ * counts only while no other worker can take them. */
 static void look_whether_stuck(struct worker_node *node)
 {
     int64_t now_ms = (int64_t)uv_now(node->loop);
+    if (worker_disk_wants_pause(node)) {
+        node->refuses = false;
+        node->stuck_since_ms = 0;
+    }
     if (!is_stuck(node)) {
         node->stuck_since_ms = 0;
         node->refuses = node->refuses && worker_is_full(node);
         return;
     }
-    if (!node->stuck_since_ms)
+    if (!node->stuck_since_ms || (worker_disk_is_failing(node) && !node->disk.is_needed))
         node->stuck_since_ms = now_ms;
     node->refuses = node->refuses || now_ms - node->stuck_since_ms >= STUCK_MS;
 }
 
 static void pause_or_resume(struct worker_node *node)
 {
-    double share = (double)worker_used_nbytes(node) / (double)node->options.memory_limit;
-    bool is_full = share > node->marks.pause && !node->refuses;
+    double share = used_share(node);
+    bool is_full = (share > node->marks.pause && !node->refuses) || worker_disk_wants_pause(node);
     if (node->is_away || is_full == (node->status == WORKER_PAUSED) ||
         (node->status != WORKER_RUNNING && node->status != WORKER_PAUSED))
         return;
     worker_log(node, "WARNING",
-               "Worker is at %d%% memory usage. %s worker.  Process memory: %" PRId64
+               "Worker is at %d%% memory usage%s. %s worker.  Process memory: %" PRId64
                " bytes -- Worker memory limit: %" PRId64 " bytes",
-               (int)(share * 100), is_full ? "Pausing" : "Resuming", worker_used_nbytes(node),
+               (int)(share * 100), worker_disk_is_failing(node) ? " and its disk fails" : "",
+               is_full ? "Pausing" : "Resuming", worker_used_nbytes(node),
                node->options.memory_limit);
     worker_set_status(node, is_full ? WORKER_PAUSED : WORKER_RUNNING);
 }
@@ -419,6 +442,8 @@ static void on_monitor(uv_timer_t *timer)
     worker_adjust_budget(node);
     look_whether_stuck(node);
     worker_watch_memory(node);
+    if (node->status != WORKER_CLOSING)
+        worker_watch_disk(node);
 }
 
 void worker_monitor_memory(struct worker_node *node)

@@ -19,6 +19,7 @@
 
 struct spilled {
     atomic_uint references;
+    atomic_bool is_lost;
     struct memory *memory;
     int64_t nbytes;
     char path[];
@@ -68,6 +69,7 @@ dk_status spilled_new(struct memory *memory, const char *folder, uint64_t number
     if (!spilled)
         return error_nomem(err);
     atomic_init(&spilled->references, 1);
+    atomic_init(&spilled->is_lost, false);
     spilled->memory = memory;
     memcpy(spilled->path, path, strlen(path) + 1);
     dk_status status = write_spilled(spilled, value, err);
@@ -100,6 +102,39 @@ int64_t spilled_nbytes(const struct spilled *spilled)
 
 /* ---- reading ---- */
 
+bool spilled_is_lost(const struct spilled *spilled)
+{
+    return spilled && spilled->is_lost;
+}
+
+static bool is_shortage(int errnum)
+{
+    return errnum == EMFILE || errnum == ENFILE || errnum == ENOMEM;
+}
+
+bool spilled_check_lost(const struct spilled *spilled)
+{
+    struct stat file;
+    if (!spilled || spilled->is_lost)
+        return spilled != NULL;
+    return stat(spilled->path, &file) == 0 ? file.st_size != spilled->nbytes : !is_shortage(errno);
+}
+
+/* Reports errno. A lack of descriptors or memory is no fault of the file. */
+static dk_status fail_to_read(struct spilled *spilled, dk_error *err)
+{
+    if (!is_shortage(errno))
+        spilled->is_lost = true;
+    return error_errno(err, errno, spilled->path);
+}
+
+static dk_status note_damage(struct spilled *spilled, dk_status status)
+{
+    if (status == DK_EPARSE)
+        spilled->is_lost = true;
+    return status;
+}
+
 static dk_status take_message(struct frame_reader *reader, struct memory *memory, struct held **out,
                               dk_error *err)
 {
@@ -112,7 +147,7 @@ static dk_status take_message(struct frame_reader *reader, struct memory *memory
     return *out ? DK_OK : error_nomem(err);
 }
 
-static dk_status feed(struct frame_reader *reader, int fd, char *buffer, const char *path,
+static dk_status feed(struct frame_reader *reader, int fd, char *buffer, struct spilled *spilled,
                       dk_error *err)
 {
     while (!reader->complete) {
@@ -123,9 +158,9 @@ static dk_status feed(struct frame_reader *reader, int fd, char *buffer, const c
         if (nread < 0 && errno == EINTR)
             continue;
         if (nread < 0)
-            return error_errno(err, errno, path);
+            return fail_to_read(spilled, err);
         if (nread == 0)
-            return error_set(err, DK_EPARSE, "%s: the file ends early", path);
+            return error_set(err, DK_EPARSE, "%s: the file ends early", spilled->path);
         struct wire_bytes bytes = {in_place ? in_place : buffer, (size_t)nread};
         while (bytes.nbytes && !reader->complete)
             DK_TRY(frame_reader_feed(reader, &bytes, err));
@@ -133,7 +168,7 @@ static dk_status feed(struct frame_reader *reader, int fd, char *buffer, const c
     return DK_OK;
 }
 
-dk_status spilled_read(const struct spilled *spilled, struct held **out, dk_error *err)
+dk_status spilled_read(struct spilled *spilled, struct held **out, dk_error *err)
 {
     struct frame_limits limits = {UINT32_MAX, INT64_MAX};
     struct frame_reader reader;
@@ -143,31 +178,30 @@ dk_status spilled_read(const struct spilled *spilled, struct held **out, dk_erro
     frame_reader_init(&reader, spilled->memory, limits);
     reader.least_capacity = (size_t)spilled->nbytes;
     int fd = open(spilled->path, O_RDONLY | O_CLOEXEC);
-    dk_status status = fd < 0 ? error_errno(err, errno, spilled->path)
-                              : feed(&reader, fd, buffer, spilled->path, err);
+    dk_status status =
+        fd < 0 ? fail_to_read(spilled, err) : feed(&reader, fd, buffer, spilled, err);
     if (status == DK_OK)
         status = take_message(&reader, spilled->memory, out, err);
     if (fd >= 0)
         close(fd);
     frame_reader_deinit(&reader);
     memory_free(spilled->memory, buffer, READ_NBYTES);
-    return status == DK_ENOMEM ? error_nomem(err) : status;
+    return status == DK_ENOMEM ? error_nomem(err) : note_damage(spilled, status);
 }
 
 /* ---- passing on ---- */
 
 /* Beyond the end of a file that somebody has cut there would be no memory. */
-static dk_status map_file(const struct spilled *spilled, int fd, struct spilled_view *out,
-                          dk_error *err)
+static dk_status map_file(struct spilled *spilled, int fd, struct spilled_view *out, dk_error *err)
 {
     struct stat stat;
     if (fstat(fd, &stat) != 0)
-        return error_errno(err, errno, spilled->path);
+        return fail_to_read(spilled, err);
     if (stat.st_size != spilled->nbytes)
         return error_set(err, DK_EPARSE, "%s: the file ends early", spilled->path);
     void *bytes = mmap(NULL, (size_t)spilled->nbytes, PROT_READ, MAP_SHARED, fd, 0);
     if (bytes == MAP_FAILED)
-        return error_errno(err, errno, spilled->path);
+        return fail_to_read(spilled, err);
     out->bytes = bytes;
     out->nbytes = (size_t)spilled->nbytes;
     return DK_OK;
@@ -180,19 +214,20 @@ static dk_status decode_view(struct spilled_view *view, struct memory *memory, d
     return message_decode(&view->message, frames, err);
 }
 
-dk_status spilled_view_open(const struct spilled *spilled, struct spilled_view *out, dk_error *err)
+dk_status spilled_view_open(struct spilled *spilled, struct spilled_view *out, dk_error *err)
 {
     int fd = open(spilled->path, O_RDONLY | O_CLOEXEC);
-    dk_status status =
-        fd < 0 ? error_errno(err, errno, spilled->path) : map_file(spilled, fd, out, err);
+    dk_status status = fd < 0 ? fail_to_read(spilled, err) : map_file(spilled, fd, out, err);
     if (fd >= 0)
         close(fd);
     if (status != DK_OK)
-        return status;
+        return note_damage(spilled, status);
     status = decode_view(out, spilled->memory, err);
-    if (status != DK_OK)
+    if (status != DK_OK) {
         munmap(out->bytes, out->nbytes);
-    return status;
+        out->bytes = NULL;
+    }
+    return note_damage(spilled, status);
 }
 
 void spilled_view_close(struct spilled_view *view)

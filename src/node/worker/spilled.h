@@ -17,11 +17,14 @@ dk_status spilled_new(struct memory *memory, const char *folder, uint64_t number
 struct spilled *spilled_ref(struct spilled *spilled);
 void spilled_unref(struct spilled *spilled);
 int64_t spilled_nbytes(const struct spilled *spilled);
+/* Whether a read has failed because of the file or its disk. `spilled` may be NULL. */
+bool spilled_is_lost(const struct spilled *spilled);
+/* The same, or the file is missing or cut.   Blocks. */
+bool spilled_check_lost(const struct spilled *spilled);
 
 /* Reads it again: the root of the message is the value.   Thread: any.
  * Errors: DK_EIO, DK_EPARSE, DK_ENOMEM. */
-dk_status spilled_read(const struct spilled *spilled, struct held **out,
-                       dk_error *err) DK_NODISCARD;
+dk_status spilled_read(struct spilled *spilled, struct held **out, dk_error *err) DK_NODISCARD;
 
 /* The message where it lies, for who passes it on: it takes no memory but pages of the file. */
 struct spilled_view {
@@ -30,7 +33,7 @@ struct spilled_view {
     size_t nbytes;
 };
 /* Stays whatever becomes of the file.   Thread: any.   Errors: as spilled_read(). */
-dk_status spilled_view_open(const struct spilled *spilled, struct spilled_view *out,
+dk_status spilled_view_open(struct spilled *spilled, struct spilled_view *out,
                             dk_error *err) DK_NODISCARD;
 void spilled_view_close(struct spilled_view *view);
 

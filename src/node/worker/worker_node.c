@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/error.h"
@@ -21,6 +22,10 @@
 #define ALIVE_MS  1000  /* for the scheduler to say anything, when somebody waits for us to end */
 #define TASKS_MS  10000 /* for our tasks to end */
 #define ORPHAN_MS 100   /* the same, when nobody waits for them: those that look up do so by then */
+
+/* Descriptors that no connection gets: the loop's, and those that a listener leaves free. */
+#define OTHER_NFILES    48
+#define CONNECTIONS_MIN 4
 
 struct host_line {
     const struct worker_node_options *options;
@@ -67,6 +72,7 @@ dk_status worker_start_over(struct worker_node *node, dk_error *err)
     worker_close_core(node);
     uv_timer_stop(&node->deadline);
     node->epoch++;
+    memset(&node->referrals, 0, sizeof(node->referrals));
     worker_cancel_runs(node);
     node->status = WORKER_INIT;
     return worker_open_core(node, err);
@@ -341,12 +347,23 @@ static void make_names(struct worker_node *node)
     snprintf(node->name, sizeof(node->name), "%s", name && *name ? name : node->address);
 }
 
+size_t worker_connections_max(void)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
+        return 0;
+    return limit.rlim_cur > OTHER_NFILES + 4 * CONNECTIONS_MIN ? (limit.rlim_cur - OTHER_NFILES) / 4
+                                                               : CONNECTIONS_MIN;
+}
+
 static dk_status open_parts(struct worker_node *node, dk_error *err)
 {
     struct pool_options pool = {.comm = {.limits = node->limits,
                                          .open_ms = 30000,
                                          .tls = node->options.tls,
-                                         .machine = node->machine}};
+                                         .machine = node->machine,
+                                         .is_worker = true},
+                                .comms_max = worker_connections_max()};
     if (!node->options.no_shared_memory)
         machine_name(node->machine);
     node->has_python = registry_find(&node->options.context->registry, REGISTRY_PYTHON);
@@ -453,6 +470,7 @@ dk_status worker_node_new(uv_loop_t *loop, const struct worker_node_options *opt
     list_init(&node->runs);
     list_init(&node->foreign);
     list_init(&node->claims);
+    list_init(&node->shipments);
     bandwidth_init(&node->bandwidth, memory);
     make_id(node);
     worker_init_core(node);

@@ -48,6 +48,7 @@ struct worker_node_options {
     double death_timeout_s;
     double lifetime_s;     /* after which it leaves; 0: unlimited */
     bool no_shared_memory; /* results go to this machine's workers as they go to others */
+    bool is_owner_only;    /* whatever the settings say: see access.h */
     /* A line for the log ("INFO", "distributed.worker", text). NULL: none. */
     void (*log)(void *self, const char *level, const char *name, const char *text);
     /* The scheduler knows it, and may give it tasks. May be NULL. */
