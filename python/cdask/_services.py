@@ -147,18 +147,6 @@ def _raise_storage_error(task: Any, args: Any, nargs: int, result: Any, error: A
 
 
 @_abi.dk_function
-def _warn_clients(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
-    """A native task calls it with a warning."""
-    from ._support._data_warning import DataWarning
-    from .distributed.said import warn
-    outer, _here.task = getattr(_here, "task", None), task
-    with contextlib.suppress(Exception):  # this process may treat warnings as errors
-        warn(_values.python_of(args[0]) if nargs else "", DataWarning)
-    _here.task = outer
-    return _abi.DK_OK
-
-
-@_abi.dk_function
 def _host_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> int:
     """A thread that runs tasks stays in this call, so the interpreter keeps its state of the thread from task to task."""
     if nargs:
@@ -174,7 +162,7 @@ def _end_thread(task: Any, args: Any, nargs: int, result: Any, error: Any) -> in
 
 def register() -> None:
     services = {b"python.run": _run_aside, b"python.plugin": _change_plugin, b"python.frames": _tell_frames,
-                b"python.storage_error": _raise_storage_error, b"python.thread_end": _end_thread, b"python.warn": _warn_clients}
+                b"python.storage_error": _raise_storage_error, b"python.thread_end": _end_thread}
     # Free-threaded Python leaves it to the thread that made an object to free it, if its state lives. An idle one never would.
     if "t" not in sys.abiflags:
         services[b"python.thread"] = _host_thread

@@ -463,7 +463,7 @@ def test_required_encryption():
 
 @pytest.mark.parametrize("options, problem, text", [
     ({"bogus": 1}, TypeError, "'bogus'"),
-    ({"security": True}, NotImplementedError, "security=True"),
+    ({"security": "yes"}, TypeError, "security must be True, a Security or a dict"),
     ({"n_workers": -1}, ValueError, "n_workers must be at least 0, got -1"),
     ({"n_workers": "two"}, TypeError, "n_workers must be an integer, got 'two'"),
     ({"threads_per_worker": 0}, ValueError, "threads_per_worker must be at least 1, got 0"),
@@ -802,10 +802,10 @@ def test_a_worker_gives_memory_back(commands, tmp_path):
 
 
 def test_bad_lines_are_not_left_out_in_silence(client, tmp_path):
-    """Workers have nobody to warn, so read_csv() tells how to see the lines."""
+    """The warning of a worker reaches the client."""
     (tmp_path / "a.csv").write_text("a,b\n1,2\n1,2,3\n4,5\n")
-    with pytest.warns(UserWarning, match="compute once with scheduler='threads'"):
-        rows = dd.read_csv(tmp_path / "a.csv", on_bad_lines="warn")
-    assert client.compute(rows).result().a.tolist() == [1, 4]
+    rows = dd.read_csv(tmp_path / "a.csv", on_bad_lines="warn")
+    with pytest.warns(UserWarning, match="Skipping line 3"):
+        assert rows.compute(scheduler=client).a.tolist() == [1, 4]
     with pytest.warns(UserWarning, match="Skipping line 3"):
         rows.compute(scheduler="threads")

@@ -28,7 +28,8 @@ from .futures import Future, done_soon
 from .gathering import direct_of
 from .handles import ClientHandle
 from .opened import end_with_interpreter, lock
-from .security import tls_fields
+from .scheduler_view import SchedulerOfClient
+from .security import Security, of_local_clusters, tls_fields
 from .shown import dashboard_link
 from .timeouts import as_every_kind
 
@@ -61,6 +62,9 @@ class Connection:
         if self._address is None and self.cluster is None:
             self.cluster, self._own_cluster = LocalCluster(security=self._security, **self._cluster_options), True
             self._address = self.cluster.scheduler_address
+        is_local = isinstance(self.cluster, LocalCluster)
+        if is_local and (self._own_cluster or not isinstance(self._security, (Security, dict))):
+            self._security = of_local_clusters.get(self._address)
         try:
             self._handle = self._connect()
         except BaseException:
@@ -72,6 +76,8 @@ class Connection:
         for_dask.announce_clients()
         for topic, handler in said.HANDLERS.items():
             self.subscribe_topic(topic, handler)
+        if is_local and self._is_default:
+            said.show_earlier_warnings(self)
         register_by_own_client(self)
 
     def _connect(self):
@@ -345,6 +351,11 @@ class Connection:
         return _abi.dk_client_address(self._open()).decode()
 
     scheduler_address = address
+
+    @property
+    def scheduler(self):
+        """A view of the scheduler, with `address` and `identity()`. It is None while the client is not open, as in Dask."""
+        return SchedulerOfClient(self) if self._handle else None
 
     @property
     def status(self):

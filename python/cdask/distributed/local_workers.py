@@ -11,6 +11,7 @@ import time
 import weakref
 
 from . import local_settings
+from .security import is_owner_only, of_local_clusters, tls_fields
 from .worker_thread import WorkerThread
 
 START = 60  # seconds that workers may take to start
@@ -133,9 +134,12 @@ class Threads:
         # They share this process, whose whole memory counts against the limit of each: so the default is not divided.
         limit = local_settings.limit_in_bytes(cluster._limit) if cluster._has_own_limit else 0
         directory = cluster._local_directory or cluster._settings.get(local_settings.DIRECTORY)
+        settings = {local_settings.comparable(key): value for key, value in cluster._settings.items()}
         self.workers = {name: WorkerThread(address=scheduler.encode(), name=name.encode(), host=cluster._host.encode(),
                                            nthreads=cluster.threads_per_worker, memory_limit=limit,
-                                           local_directory=os.fsencode(directory) if directory else None)
+                                           local_directory=os.fsencode(directory) if directory else None,
+                                           owner_only=is_owner_only(settings),
+                                           **tls_fields(of_local_clusters.get(scheduler), "worker", scheduler))
                         for name in self.names}
 
     def forget_ended(self):

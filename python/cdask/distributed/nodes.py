@@ -10,7 +10,7 @@ from typing import Any
 from .. import _abi, _context, _tasks
 from .._binding._errors import call
 from .opened import closers, end_with_interpreter
-from .security import tls_fields
+from .security import is_owner_only, tls_fields
 
 started: set[Node] = set()
 os.register_at_fork(after_in_child=started.clear)
@@ -90,7 +90,7 @@ class Scheduler(Node):
         files = tls_fields(security, "scheduler", "tls://")
         if not any(files.values()):
             tls_fields(security, "scheduler", "tcp://")  # which refuses that where encryption is required
-        self._options = _abi.dk_cluster_options(no_workers=True, host=host.encode(), port=port,
+        self._options = _abi.dk_cluster_options(no_workers=True, host=host.encode(), port=port, owner_only=is_owner_only(),
                                                 dashboard_address=(dashboard_address or "").encode(), **files)
 
     @property

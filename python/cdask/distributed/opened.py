@@ -7,7 +7,7 @@ import threading
 from .. import _context, _tasks
 from .._support import _forked, _upcalls
 from .._support._clients import open_clients, open_current_client
-from .security import command_line_files
+from .security import command_line_files, of_local_clusters
 
 task_clients = {}  # clients of tasks, by the scheduler's address
 closers = []  # functions that close the schedulers and workers of this process, after the clients
@@ -61,10 +61,17 @@ def client_for(address=None, timeout=None):
         if client is None or not client._handle:
             client = task_clients[address] = _upcalls.new_client(
                 address, timeout=timeout, set_as_default=False, asynchronous=True, direct_to_workers=True,
-                security=command_line_files("client") or None)
+                security=of_local_clusters.get(address) or command_line_files("client") or None)
             client.asynchronous = False
             client._handle = client._connect()
     return client
+
+
+def close_clients_of(address):
+    """Their scheduler is about to close, after which computations should not go to them."""
+    for client in list(open_clients):
+        if client._address == address:
+            client._close()
 
 
 @functools.cache

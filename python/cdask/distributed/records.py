@@ -19,6 +19,7 @@ from .._binding._waiting import awaited
 from .._conversion import _values
 from .answers import key_of, pairs_of
 from .futures_of import futures_of
+from .said import HANDLERS
 
 _logger = logging.getLogger("distributed.client")
 
@@ -288,7 +289,7 @@ def _hear(client: Any, handlers: dict[str, Callable[[tuple[float, Any]], Any]]) 
     while _abi.dk_client_next_event(client, None, ctypes.byref(event), ctypes.byref(error)) == _abi.DK_OK:
         told = _values.taken([event])[0]
         handler = handlers.get(told["topic"])
-        if handler is None:
+        if handler is None or (told.get("is_told") and handler is HANDLERS["warn"]):  # its computation shows that warning
             continue
         try:
             handler(tuple(told["event"]))

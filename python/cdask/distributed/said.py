@@ -9,7 +9,10 @@ import warnings
 from typing import Any, TextIO
 
 from .. import _tasks
+from .._binding import _task_warnings
+from .._binding._warnings import tell_of_data
 from .._serializing import _pickling
+from .._support import _advice
 from .opened import client_for
 
 
@@ -76,7 +79,11 @@ def warn(message: str | Warning, category: type[Warning] | None = UserWarning, s
     """
     if _tasks.running():
         _tell("warn", {"message": pickle.dumps(message), "category": pickle.dumps(category)})
-    warnings.warn(message, category, stacklevel + 1, source)
+    token = _task_warnings.is_sent.set(True)
+    try:
+        warnings.warn(message, category, stacklevel + 1, source)
+    finally:
+        _task_warnings.is_sent.reset(token)
 
 
 # At the client
@@ -94,9 +101,20 @@ def _show_warning(event: tuple[float, Any]) -> None:
     _, told = event
     if not isinstance(told, dict):
         warnings.warn(told, stacklevel=2)
-        return
-    category = _pickling.unpickled(told["category"]) if "category" in told else None
-    warnings.warn(_pickling.unpickled(told["message"]), category, stacklevel=2)
+    elif "classes" in told:
+        warnings.warn(_task_warnings.rebuilt(told["text"].decode(errors="replace"), told["classes"]), stacklevel=2)
+    elif "text" in told:
+        tell_of_data(_advice.in_python(told["text"].decode(errors="replace")))
+    else:
+        category = _pickling.unpickled(told["category"]) if "category" in told else None
+        warnings.warn(_pickling.unpickled(told["message"]), category, stacklevel=2)
+
+
+def show_earlier_warnings(client: Any) -> None:
+    """The scheduler's and the workers' own, such as that of another user, from before the client subscribed."""
+    for event in client._ask("events", topic="warn"):
+        if isinstance(event[1], str):
+            _show_warning(event)
 
 
 HANDLERS = {"print": _show_print, "warn": _show_warning}

@@ -1,4 +1,4 @@
-"""What programs read of `LocalCluster.scheduler`. The scheduler itself is native."""
+"""What programs read of `LocalCluster.scheduler` and `Client.scheduler`. The scheduler itself is native."""
 from __future__ import annotations
 
 import os
@@ -26,6 +26,20 @@ class SchedulerView:
             found, pids = client._identity()["workers"], client.run(os.getpid, on_error="ignore")
         return {address: types.SimpleNamespace(**{**worker, "address": address, "pid": pids[address]})
                 for address, worker in found.items() if address in pids}
+
+    def __repr__(self) -> str:
+        return f"<Scheduler {self.address!r}>"
+
+
+class SchedulerOfClient:
+    """The scheduler that a client is connected to."""
+
+    def __init__(self, client: Any) -> None:
+        self._client = client
+        self.address = self.addr = str(client.address)
+
+    def identity(self) -> Any:
+        return self._client._do(self._client._identity)
 
     def __repr__(self) -> str:
         return f"<Scheduler {self.address!r}>"

@@ -13,6 +13,11 @@ from typing import Any
 from .. import config
 
 ROLES = ("client", "scheduler", "worker")
+FILES = ("tls_ca_file", *(f"tls_{role}_{file}" for role in ROLES for file in ("cert", "key")))
+OWNER_ONLY = "distributed.comm.owner-only"
+
+of_local_clusters: weakref.WeakValueDictionary[str, Security] = weakref.WeakValueDictionary()  # by the scheduler's address
+owner_only_workers: set[str] = set()  # the addresses of such workers in threads, which may outlive the setting
 
 
 class Security:
@@ -67,13 +72,53 @@ class Security:
         ImportError
             The package cryptography is not installed.
         """
-        pem, folder = self_signed_pem(), tempfile.mkdtemp(prefix="cdask-tls-")
-        path = pathlib.Path(folder, "cluster.pem")
-        files = {name: str(path) for name in ("tls_ca_file", *(f"tls_{role}_cert" for role in ROLES))}
-        made = Security(**{"require_encryption": True, **files, **kwargs})
+        pems = dict.fromkeys(("tls_ca_file", *(f"tls_{role}_cert" for role in ROLES)), self_signed_pem().decode())
+        return with_files({"require_encryption": True, **pems, **kwargs})
+
+
+def with_files(arguments: dict[str, Any]) -> Security:
+    """A Security of these arguments. Those that hold a PEM itself, as in Dask, are written to private files that it owns."""
+    made = Security(**arguments)
+    if pems := {name: value for name, value in arguments.items() if isinstance(value, str) and "\n" in value}:
+        folder = tempfile.mkdtemp(prefix="cdask-tls-")
         weakref.finalize(made, remove_folder, folder, os.getpid())
-        path.write_bytes(pem)
-        return made
+        for name, pem in pems.items():
+            path = pathlib.Path(folder, f"{list(pems.values()).index(pem)}.pem")
+            path.write_text(pem)
+            setattr(made, name, str(path))
+    return made
+
+
+def for_local_cluster(security: Any, protocol: str | None) -> Security | None:
+    """The certificates that these arguments of a LocalCluster ask for. None: it uses TCP."""
+    scheme = protocol.removesuffix("://") if protocol else "tls" if security else "tcp"
+    if scheme not in ("tcp", "tls"):
+        raise NotImplementedError(f"protocol={protocol!r}: a local cluster uses TCP or TLS")
+    if scheme == "tcp":
+        if security:
+            raise ValueError(f"protocol={protocol!r} has no encryption: leave it out to use security=")
+        check_encryption("tcp://")
+        return None
+    if security is True or not security:
+        return Security.temporary()
+    if not isinstance(security, dict) and not hasattr(security, "tls_ca_file"):
+        raise TypeError(f"security must be True, a Security or a dict, got {type(security).__name__}")
+    made = security if isinstance(security, Security) else with_files(
+        security if isinstance(security, dict) else {name: getattr(security, name) for name in FILES})
+    if missing := [name for name in FILES if not name.endswith("_key") and not getattr(made, name)]:
+        raise ValueError(f"security= lacks {', '.join(missing)}; security=True makes temporary certificates")
+    return made
+
+
+def is_owner_only(settings: Any = config) -> bool:
+    """`settings` has a method get(), as cdask.config. The library itself reads Dask's files and variables."""
+    return str(settings.get(OWNER_ONLY, False)).lower() not in ("", "0", "false", "no", "off", "none", "null")
+
+
+def worker_options(security: Security | None) -> list[str]:
+    """The options of `cdask worker` for these certificates."""
+    return [f"--{field.replace('_', '-')}={os.path.abspath(os.fsdecode(path))}"
+            for field, path in tls_fields(security, "worker", "tls://").items() if path]
 
 
 def remove_folder(folder: str, owner: int) -> None:

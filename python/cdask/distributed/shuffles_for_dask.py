@@ -9,14 +9,31 @@ import asyncio
 import threading
 from typing import TYPE_CHECKING, Any
 
+import dask
+import psutil
 from distributed.core import Server
 from distributed.shuffle._worker_plugin import ShuffleWorkerPlugin
+
+from .security import is_owner_only, owner_only_workers
 
 if TYPE_CHECKING:
     from .worker_for_dask import Worker
 
 _lock = threading.Lock()
 _known: dict[str, tuple[ShuffleWorkerPlugin, Server]] = {}  # of this process, by the address of their worker
+
+
+def _admit_only_this_process(listener: Any) -> None:
+    """Dask's server unpickles even the handshake, so others are refused before that."""
+    handle_stream = listener.tcp_server.handle_stream
+
+    def checked(stream: Any, address: tuple[str, int]) -> Any:
+        process = psutil.Process()
+        own = (getattr(process, "net_connections", None) or process.connections)("tcp4")
+        is_own = any((one.laddr, one.raddr) == (address, stream.socket.getsockname()) for one in own)
+        return handle_stream(stream, address) if is_own else stream.close()
+
+    listener.tcp_server.handle_stream = checked
 
 
 async def _serve(worker: Worker) -> tuple[ShuffleWorkerPlugin, Server]:
@@ -27,6 +44,8 @@ async def _serve(worker: Worker) -> tuple[ShuffleWorkerPlugin, Server]:
                     local_directory=worker.local_directory, needs_workdir=False)
     protocol = worker.address.partition("://")[0]
     await server.listen(f"{protocol}://127.0.0.1:0", **worker.security.get_listen_args("worker"))
+    if worker.address in owner_only_workers or is_owner_only() or is_owner_only(dask.config):
+        _admit_only_this_process(server.listeners[0])
     return plugin, server
 
 

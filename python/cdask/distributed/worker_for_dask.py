@@ -32,7 +32,7 @@ from .._for_dask import _dask_api  # noqa: F401 - the first refuses a Dask that 
 from .._serializing import _pickling  # noqa: F401 - the first refuses a Dask that is too old
 from . import shuffles_for_dask
 from . import worker as own
-from .security import command_line_files
+from .security import FILES, command_line_files, of_local_clusters
 
 _PACKAGE = os.path.dirname(os.path.dirname(__file__)) + os.sep
 
@@ -52,8 +52,8 @@ class Worker(distributed.worker.Worker):
 
     def __init__(self, host: _tasks.Host) -> None:
         super().__init__(host.scheduler_address, nthreads=host.nthreads, name=host.name, contact_address=host.address,
-                         local_directory=host.local_directory, needs_workdir=False, memory_limit=0, security=_security(),
-                         dashboard=False)
+                         local_directory=host.local_directory, needs_workdir=False, memory_limit=0,
+                         security=_security(host.scheduler_address), dashboard=False)
         self.local_directory = host.local_directory  # not a folder in it
         if self.local_directory not in sys.path:
             sys.path.insert(0, self.local_directory)
@@ -84,9 +84,10 @@ class Worker(distributed.worker.Worker):
         """The library has a state machine of its own."""
 
 
-def _security() -> Security:
-    """Dask's settings, and the options of this process."""
-    given = command_line_files("worker")
+def _security(scheduler: str) -> Security:
+    """Dask's settings, and the options of this process or of its LocalCluster."""
+    local = of_local_clusters.get(scheduler)
+    given = {name: str(path) for name in FILES if (path := getattr(local, name))} if local else command_line_files("worker")
     return Security(**given, require_encryption=True) if given else Security()
 
 

@@ -10,12 +10,14 @@ from typing import Any
 from .. import _abi, _context, _tasks
 from .._binding import _logged
 from .._binding._errors import call
+from .security import is_owner_only, owner_only_workers
 
 
 class WorkerThread:
     """Runs dk_worker_run(), which has an event loop and threads for its tasks. `options` are fields of dk_worker_options."""
 
     def __init__(self, **options: Any) -> None:
+        options["owner_only"] = options.get("owner_only") or is_owner_only()
         self.address = ""
         self.problem: BaseException | None = None
         self.settled = threading.Event()  # it has registered, or ended
@@ -29,6 +31,8 @@ class WorkerThread:
         def log(_: Any, level: bytes, module: bytes, text: bytes) -> None:
             if b"Start worker at" in text:
                 self.address = text.split()[-1].decode()
+                if options["owner_only"]:
+                    owner_only_workers.add(self.address)
             elif b"Registered to" in text:
                 self.settled.set()
         try:

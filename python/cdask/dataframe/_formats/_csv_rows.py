@@ -3,8 +3,7 @@ import operator
 import re
 from typing import Any
 
-from ... import _abi, _compute
-from ..._binding._warnings import advise
+from ... import _abi
 from ..._conversion import _labels
 from .._calls._arguments import name_list, number_list
 
@@ -47,9 +46,6 @@ def set_rows(options: _abi.dk_csv_options, index_col: Any, on_bad_lines: Any) ->
         raise ValueError(f"on_bad_lines={on_bad_lines!r}: expected one of {', '.join(map(repr, BAD_LINES))}")
     options.index_col_off = index_col is False
     options.on_bad_lines = BAD_LINES[on_bad_lines]
-    if on_bad_lines == "warn" and _compute.has_default_client():
-        advise("on_bad_lines='warn': the workers of a cluster leave lines out without a warning. To see which, compute once with "
-               "scheduler='threads'; on_bad_lines='skip' silences this message")
 
 
 def index_column(index_col: Any) -> Any:

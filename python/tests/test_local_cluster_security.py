@@ -1,0 +1,48 @@
+"""A LocalCluster under TLS, and the end of its clients."""
+import pytest
+
+import cdask
+from cdask.distributed import Client, LocalCluster, Security, worker_client
+
+ONE_WORKER = {"n_workers": 1, "threads_per_worker": 1, "dashboard_address": None}
+
+
+@pytest.mark.parametrize("processes", [True, False])
+def test_temporary_certificates(processes):
+    def submit_in_task():
+        with worker_client() as inner:
+            return inner.submit(abs, -2).result()
+
+    pytest.importorskip("cryptography")
+    with Client(security=True, processes=processes, **ONE_WORKER) as client:
+        assert all(address.startswith("tls://") for address in (client.scheduler.address, *client.nthreads()))
+        assert client.submit(submit_in_task).result() == 2
+        with pytest.raises(OSError):
+            Client(client.scheduler.address, security=Security.temporary(), timeout=30)
+
+
+@pytest.mark.parametrize("package", ["cdask.distributed", "distributed"])
+def test_given_certificates(package):
+    """Dask's object holds the certificates themselves, not their paths."""
+    pytest.importorskip("cryptography")
+    security = pytest.importorskip(package).Security.temporary()
+    with LocalCluster(n_workers=0, security=security, dashboard_address="127.0.0.1:0") as cluster:
+        assert cluster.dashboard_link.startswith("https://")
+        with Client(cluster) as one, Client(cluster.scheduler_address, security=cluster.security) as other:
+            assert one.scheduler.identity()["address"] == other.scheduler.address == cluster.scheduler_address
+
+
+@pytest.mark.parametrize("options, problem, text", [({"security": True, "protocol": "tcp"}, ValueError, "has no encryption"),
+                                                    ({"security": Security("ca.pem")}, ValueError, "lacks tls_client_cert")])
+def test_never_without_encryption(options, problem, text):
+    with pytest.raises(problem, match=text):
+        LocalCluster(**options)
+
+
+@pytest.mark.parametrize("connect", [Client, lambda cluster: Client(cluster.scheduler_address)], ids=["object", "address"])
+def test_computations_are_local_after_close(connect):
+    cluster = LocalCluster(n_workers=0, dashboard_address=None)
+    with connect(cluster) as client:
+        cluster.close()
+        assert (client.status, client.scheduler) == ("closed", None)
+        assert cdask.delayed(abs)(-1).compute() == 1
