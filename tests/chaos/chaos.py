@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs joins, sorts and writes on a cluster while it kills and freezes workers and kills the scheduler.
+"""Runs joins, sorts and writes on a cluster while it kills and freezes workers, fills and wipes a disk, and kills the scheduler.
 
 Every result must equal the local one bit for bit, nothing may hang, and no result or file may be left. Prints the counts;
 the exit status is 1 if anything was wrong.
@@ -98,6 +98,8 @@ def main() -> int:
     print(f"chaos: {done.total()} computations, {injector.counts.total()} faults, {len(wrong)} wrong (seed {settings.seed})")
     for counts in (done, injector.counts):
         print("  " + ", ".join(f"{count} {name}" for name, count in sorted(counts.items())))
+    print(f"  workers noticed {injector.cluster.ndisk_failures} disk failures" if injector.cluster.has_disk
+          else "  no disk faults: no file system can be mounted here")
     print(*wrong[:10], sep="\n")
     return 1 if wrong else 0
 

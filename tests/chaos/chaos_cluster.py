@@ -1,25 +1,36 @@
-"""The processes of `make chaos`, and the thread that kills and freezes them."""
+"""The processes of `make chaos`, and the thread that kills and freezes them and fills their disk."""
 import collections
+import contextlib
+import os
 import pathlib
 import random
 import signal
+import subprocess
 import threading
 import time
 
 from cluster import CDASK, Process
+from hosts import AS_ROOT
 
 WORKER_TTL_S = 3
 EXIT_S = 60
+OWN_DISK = ["unshare", *AS_ROOT, "--mount", "sh", "-c", 'mount -t tmpfs -o size=64M none "$0" && exec "$@"']
 
 
 class Cluster:
+    """The first worker spills early, to a small disk of its own if one can be mounted."""
+
     def __init__(self, folder: pathlib.Path, nworkers: int, memory_limit: str, tls: list[str]) -> None:
         self.spill_folder, self.memory_limit, self.tls = folder / "spill", memory_limit, tls
         self.spill_folder.mkdir()
+        self.disk = folder / "disk"
+        self.disk.mkdir()
+        self.has_disk = subprocess.run([*OWN_DISK, self.disk, "true"], stderr=subprocess.DEVNULL).returncode == 0
+        self.ndisk_failures = 0
         self.address = "127.0.0.1:0"
         self.problems: list[str] = []
         self.start_scheduler()
-        self.workers = [self.start_worker() for _ in range(nworkers)]
+        self.workers = [self.start_worker(index == 0) for index in range(nworkers)]
 
     def start_scheduler(self) -> None:
         # Workers die by chance here, not because of the tasks that they run.
@@ -27,21 +38,29 @@ class Cluster:
                                  "--allowed-failures", 1_000_000, "--worker-ttl", WORKER_TTL_S, *self.tls)
         self.address = self.scheduler.wait_for(r"Scheduler at:\s*(\S+)").group(1)
 
-    def start_worker(self) -> Process:
-        return Process(CDASK, "worker", self.address, "--nthreads", 1, "--no-nanny", "--no-dashboard", "--memory-limit",
-                       self.memory_limit, "--local-directory", self.spill_folder, *self.tls)
+    def start_worker(self, is_first: bool = False) -> Process:
+        words = [CDASK, "worker", self.address, "--nthreads", 1, "--no-nanny", "--no-dashboard", "--memory-limit",
+                 self.memory_limit, *self.tls]
+        if is_first and self.has_disk:
+            return Process(*OWN_DISK, self.disk, *words, "--local-directory", self.disk, "--memory-target", 0.02)
+        return Process(*words, "--local-directory", self.spill_folder)
+
+    def spill_folders_on_disk(self) -> list[pathlib.Path]:
+        """Of the first worker: none until it has mounted its disk and started."""
+        return list(pathlib.Path(f"/proc/{self.workers[0].popen.pid}/root{self.disk}").glob("cdask-worker-*"))
 
     def stop(self, process: Process, number: int = signal.SIGKILL) -> None:
         """Notes a process that has crashed by itself, or has found its state invalid."""
         process.stop(number)
         process.popen.stdout.close()
         self.problems += [line for line in process.lines if "CRITICAL" in line or "worker-state-broken" in line]
+        self.ndisk_failures += sum("cannot spill" in line or "cannot read a spilled" in line for line in process.lines)
         if process.popen.returncode < 0 and process.popen.returncode != -number:
             self.problems.append(f"a process has died of signal {-process.popen.returncode}:\n" + "".join(process.lines[-10:]))
 
     def replace_worker(self, index: int) -> None:
         self.stop(self.workers[index])
-        self.workers[index] = self.start_worker()
+        self.workers[index] = self.start_worker(index == 0)
 
     def log_tail(self) -> str:
         return "\n".join("".join(process.lines[-8:]) for process in (self.scheduler, *self.workers))
@@ -66,6 +85,8 @@ class FaultInjector(threading.Thread):
         self.counts = collections.Counter[str]()
         self.is_done, self.has_stopped = threading.Event(), threading.Event()
         self.frozen: dict[Process, float] = {}
+        self.fillers: dict[pathlib.Path, float] = {}
+        self.wiped: set[pathlib.Path] = set()
         self.note_progress()
 
     def note_progress(self) -> None:
@@ -86,6 +107,22 @@ class FaultInjector(threading.Thread):
         worker.popen.send_signal(signal.SIGSTOP)
         self.frozen[worker] = time.monotonic() + self.chance.uniform(0, 1.5 * WORKER_TTL_S)
 
+    def fill_disk(self) -> None:
+        with contextlib.suppress(OSError):  # the disk is full, or its worker has exited
+            for folder in self.cluster.spill_folders_on_disk():
+                self.fillers[folder.parent / "filler"] = time.monotonic() + self.chance.uniform(1, 8)
+                with open(folder.parent / "filler", "ab", buffering=0) as filler:
+                    for _ in range(64):
+                        filler.write(bytes(1 << 20))
+
+    def wipe_disk(self) -> None:
+        """Once for each process: the last running worker would give up on a disk that keeps losing files."""
+        with contextlib.suppress(OSError):
+            for folder in set(self.cluster.spill_folders_on_disk()) - self.wiped:
+                self.wiped.add(folder)
+                for path in list(folder.iterdir()):
+                    path.unlink(missing_ok=True)
+
     def kill_scheduler(self) -> None:
         self.cluster.stop(self.cluster.scheduler)
         time.sleep(self.chance.uniform(0, 0.3))
@@ -97,7 +134,11 @@ class FaultInjector(threading.Thread):
         self.kill_scheduler()
 
     def repair(self, now: float) -> None:
-        """Thaws workers whose time has come, and replaces those that have exited."""
+        """Thaws workers and frees disks whose time has come, and replaces workers that have exited."""
+        for filler in [filler for filler, end in self.fillers.items() if end <= now]:
+            del self.fillers[filler]
+            with contextlib.suppress(OSError):
+                os.unlink(filler)
         for worker in [worker for worker, end in self.frozen.items() if end <= now]:
             del self.frozen[worker]
             worker.popen.send_signal(signal.SIGCONT)
@@ -109,6 +150,8 @@ class FaultInjector(threading.Thread):
         faults = {"workers killed": (self.kill_worker, 10), "kills of all workers": (self.kill_all_workers, 1),
                   "workers frozen": (self.freeze_worker, 2), "scheduler kills": (self.kill_scheduler, 4),
                   "double scheduler kills": (self.kill_scheduler_twice, 1)}
+        if self.cluster.has_disk:
+            faults |= {"disks filled": (self.fill_disk, 3), "disks wiped": (self.wipe_disk, 2)}
         due = 0.0
         while not self.is_done.wait(0.02):
             self.repair(time.monotonic())
