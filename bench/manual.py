@@ -17,6 +17,8 @@ from typing import Any
 
 from contenders import RESULTS, ROOT, medians
 from rows import cluster, functions, kernels, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles, tpcds
+from rows.network import HEADS, job_rows, target_rows
+from rows.simulated import JOB_FIGURES
 from tables import markdown_table
 
 PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
@@ -230,6 +232,21 @@ def small_workers(results: Results) -> str:
 def simulated(results: Results) -> str:
     found = results["simulated"]
     return markdown_table(["", *found], [[name, *(one[name] for one in found.values())] for name in next(iter(found.values()))])
+
+
+@table
+def simulated_network(results: Results) -> str:
+    return markdown_table(["job", *JOB_FIGURES], results["simulated_network"])
+
+
+@table
+def network(results: Results) -> str:
+    return markdown_table(HEADS, job_rows(results["network"]))
+
+
+@table
+def network_targets(results: Results) -> str:
+    return markdown_table(["", "measured", "target", "met"], target_rows(results["network"]))
 
 
 def filled(page: str, results: Results, names: Iterable[str]) -> str:
