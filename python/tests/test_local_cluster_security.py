@@ -46,3 +46,13 @@ def test_computations_are_local_after_close(connect):
         cluster.close()
         assert (client.status, client.scheduler) == ("closed", None)
         assert cdask.delayed(abs)(-1).compute() == 1
+
+
+def test_configured_certificates():
+    security = Security.temporary()
+    files = {f"distributed.comm.tls.{key}": security.tls_ca_file
+             for key in ("ca-file", "client.cert", "scheduler.cert", "worker.cert")}
+    with cdask.config.set({"distributed.comm.require-encryption": True, **files}):
+        with LocalCluster(n_workers=1, processes=False, dashboard_address=None) as cluster:
+            with Client(cluster.scheduler_address, security=security) as client:
+                assert client.submit(abs, -1).result() == 1

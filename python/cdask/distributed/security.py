@@ -15,6 +15,7 @@ from .. import config
 ROLES = ("client", "scheduler", "worker")
 FILES = ("tls_ca_file", *(f"tls_{role}_{file}" for role in ROLES for file in ("cert", "key")))
 OWNER_ONLY = "distributed.comm.owner-only"
+REQUIRE_ENCRYPTION = "distributed.comm.require-encryption"
 
 of_local_clusters: weakref.WeakValueDictionary[str, Security] = weakref.WeakValueDictionary()  # by the scheduler's address
 owner_only_workers: set[str] = set()  # the addresses of such workers in threads, which may outlive the setting
@@ -89,8 +90,16 @@ def with_files(arguments: dict[str, Any]) -> Security:
     return made
 
 
+def configured_files() -> dict[str, Any]:
+    """The settings under distributed.comm.tls, as arguments of Security."""
+    keys = ("ca-file", *(f"{role}.{file}" for role in ROLES for file in ("cert", "key")))
+    return {name: file for name, key in zip(FILES, keys) if (file := config.get(f"distributed.comm.tls.{key}", None))}
+
+
 def for_local_cluster(security: Any, protocol: str | None) -> Security | None:
     """The certificates that these arguments of a LocalCluster ask for. None: it uses TCP."""
+    if not security and (protocol in ("tls", "tls://") if protocol else config.get(REQUIRE_ENCRYPTION, False)):
+        security = configured_files()
     scheme = protocol.removesuffix("://") if protocol else "tls" if security else "tcp"
     if scheme not in ("tcp", "tls"):
         raise NotImplementedError(f"protocol={protocol!r}: a local cluster uses TCP or TLS")
@@ -162,6 +171,6 @@ def tls_fields(security: Security | dict[str, Any] | None, role: str, address: s
 
 def check_encryption(address: str, is_required: bool = False) -> None:
     """Refuses an address without TLS where encryption is required, here or by the configuration."""
-    if not address.startswith("tls://") and (is_required or config.get("distributed.comm.require-encryption", False)):
+    if not address.startswith("tls://") and (is_required or config.get(REQUIRE_ENCRYPTION, False)):
         shown = f"***@{address.rpartition('@')[2]}" if "@" in address else address
         raise RuntimeError(f"encryption required by Dask configuration, refusing communication from/to {shown!r}")
