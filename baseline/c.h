@@ -686,6 +686,7 @@ dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes);
 dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
 void dk_digest(const void *data, size_t nbytes, char out[33]);
 void dk_thread_run(dk_value work);
+void dk_end_idle_threads(dk_context *dk);
 int dk_main(dk_context *host, int argc, char **argv);
 typedef struct dk_random_column {
     const char *name;
@@ -847,7 +848,8 @@ typedef struct dk_cluster_options {
     const char *tls_ca_file;
     const char *tls_cert;
     const char *tls_key;
-    uint64_t reserved[13];
+    uint64_t owner_only;
+    uint64_t reserved[12];
 } dk_cluster_options;
 dk_status dk_cluster_open(dk_context *dk, const dk_cluster_options *options, dk_cluster **out, dk_error *err);
 void dk_cluster_close(dk_cluster *cluster);
@@ -868,10 +870,12 @@ typedef struct dk_worker_options {
     int stop_fd;
     bool no_shared_memory;
     void (*log)(void *self, const char *level, const char *name, const char *text);
-    uint64_t reserved[16];
+    uint64_t owner_only;
+    uint64_t reserved[15];
 } dk_worker_options;
 dk_status dk_worker_run(dk_context *dk, const dk_worker_options *options, dk_error *err);
 void dk_worker_log(dk_context *dk, const char *level, const char *text);
+bool dk_worker_warn(const char *text, const char *classes);
 typedef struct dk_client dk_client;
 typedef enum dk_direct {
     DK_DIRECT_AUTO = 0,

@@ -918,7 +918,7 @@ class dk_cluster_options(Structure):
     _fields_ = [("nworkers", c_int32), ("nthreads", c_int32), ("memory_limit", c_int64), ("no_workers", c_bool),
                 ("host", c_char_p), ("port", c_int32), ("dashboard_address", c_char_p),
                 ("lost", CFUNCTYPE(None, c_void_p, c_char_p)), ("self", c_void_p), ("tls_ca_file", c_char_p),
-                ("tls_cert", c_char_p), ("tls_key", c_char_p), ("reserved", c_uint64 * 13)]
+                ("tls_cert", c_char_p), ("tls_key", c_char_p), ("owner_only", c_uint64), ("reserved", c_uint64 * 12)]
 
 
 class dk_worker_options(Structure):
@@ -926,7 +926,7 @@ class dk_worker_options(Structure):
                 ("memory_limit", c_int64), ("local_directory", c_char_p), ("death_timeout_s", c_double),
                 ("tls_ca_file", c_char_p), ("tls_cert", c_char_p), ("tls_key", c_char_p), ("stop_fd", c_int),
                 ("no_shared_memory", c_bool), ("log", CFUNCTYPE(None, c_void_p, c_char_p, c_char_p, c_char_p)),
-                ("reserved", c_uint64 * 16)]
+                ("owner_only", c_uint64), ("reserved", c_uint64 * 15)]
 
 
 (DK_DIRECT_AUTO, DK_DIRECT_YES, DK_DIRECT_NO) = range(0, 3)
@@ -967,6 +967,7 @@ functions(
     dk_cluster_address=(c_char_p, cluster_p),
     dk_cluster_dashboard=(c_char_p, cluster_p),
     dk_worker_log=(None, context_p, c_char_p, c_char_p),
+    dk_worker_warn=(c_bool, c_char_p, c_char_p),
     dk_client_address=(c_char_p, client_p),
     dk_client_is_connected=(c_bool, client_p),
     dk_client_is_reconnecting=(c_bool, client_p),
