@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "wire/delta.h"
 #include "wire/message.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
@@ -126,6 +127,24 @@ static void read_frame0(struct memory *memory, struct wire_bytes frame0)
     text_deinit(&first);
 }
 
+/* All bytes as a delta-encoded message, and as a frame that must survive that encoding. */
+static void read_delta(struct memory *memory, struct wire_bytes bytes)
+{
+    struct frames frames;
+    if (delta_decode(memory, bytes, limits, &frames) == DK_OK)
+        frames_deinit(&frames);
+    size_t nbytes = delta_nbytes(&bytes, 1);
+    char *encoded = malloc(nbytes);
+    const struct frame_limits roomy = {1, 2 * bytes.nbytes + 64};
+    if (!encoded || !delta_encode(&bytes, 1, encoded, nbytes) ||
+        delta_decode(memory, (struct wire_bytes){encoded, nbytes}, roomy, &frames) != DK_OK ||
+        frames.list[0].nbytes != bytes.nbytes ||
+        memcmp(frames.list[0].data, bytes.data, bytes.nbytes) != 0)
+        abort();
+    frames_deinit(&frames);
+    free(encoded);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
 {
     if (nbytes < 2)
@@ -142,6 +161,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes)
     assert_same(&whole, &pieces);
     view_first(memory, (struct wire_bytes){(const char *)bytes + 1, nbytes - 1});
     read_frame0(memory, (struct wire_bytes){(const char *)bytes + 1, nbytes - 1});
+    read_delta(memory, (struct wire_bytes){(const char *)bytes + 1, nbytes - 1});
     text_deinit(&pieces);
     text_deinit(&whole);
     if (memory_use(memory).current != 0)

@@ -1,7 +1,9 @@
 """What workers on different hosts send to each other, and how many descriptors that takes."""
+import asyncio
 import contextlib
 import pathlib
 import re
+import resource
 import sys
 
 import numpy as np
@@ -105,3 +107,33 @@ def test_more_peers_than_descriptors(folder, tmp_path):
         rows = dd.read_parquet(folder / "a").sort_values("k")
         pd.testing.assert_frame_equal(rows.compute(), rows.compute(scheduler="sync"))
     assert not [line for worker in cluster.processes for line in worker.lines if "open files" in line]
+
+
+def test_a_thousand_peers(tmp_path):
+    """All ask one worker at once. As workers do, they keep their connections unless it says otherwise."""
+    import psutil
+    from distributed.comm import connect
+    resource.setrlimit(resource.RLIMIT_NOFILE, 2 * resource.getrlimit(resource.RLIMIT_NOFILE)[1:])  # for the peers
+
+    async def ask(address, process):
+        comm = await connect(address, timeout=300, handshake_overrides={"cdask-worker": True})
+        await comm.write({"op": "keys", "reply": True})
+        assert not await comm.read()
+        ndescriptors = process.num_fds()
+        if comm.remote_info.get("cdask-brief"):
+            comm.abort()
+        return comm, ndescriptors
+
+    async def most_descriptors(address, process):
+        comms, counts = zip(*await asyncio.gather(*(ask(address, process) for _ in range(999))))
+        for comm in comms:
+            comm.abort()
+        return max(counts)
+
+    with contextlib.closing(Cluster(tmp_path)) as cluster, Client(cluster.address) as client:
+        cluster.processes.append(worker := Process("sh", "-c", 'ulimit -n 1024 && exec "$@"', "sh", CDASK, "worker",
+                                                   cluster.address, "--no-nanny", "--local-directory", tmp_path))
+        client.wait_for_workers(1, timeout=60)
+        most = asyncio.run(most_descriptors(*client.nthreads(), psutil.Process(worker.popen.pid)))
+    print(f"{most} descriptors")
+    assert 244 < most < 2 * 244 + 48

@@ -287,9 +287,10 @@ dk_status worker_refuse_full(const struct worker_node *node, dk_error *err)
 {
     return error_set(err, DK_ENOMEM,
                      "the memory of worker %s is full (its limit is %" PRId64
-                     " bytes), and has been for %d s: %s",
+                     " bytes), and has been for %d s: %s%s",
                      node->address, node->options.memory_limit, STUCK_MS / 1000,
-                     *node->spill_failure ? node->spill_failure : "none of it can be spilled");
+                     *node->spill_failure ? node->spill_failure : "none of it can be spilled",
+                     *node->spill_failure ? "; --local-directory chooses another disk" : "");
 }
 
 static double used_share(const struct worker_node *node)
