@@ -17,8 +17,8 @@ from pathlib import Path
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
 from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, kernels, lakehouse, metg,
-                  nested, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated,
-                  sorting, tasks, tpcds)
+                  nested, network, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles,
+                  simulated, sorting, tasks, tpcds)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -35,7 +35,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "python_tasks": python_tasks.measure_python_tasks,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
-        "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
+        "transfer": cluster.measure_transfer, "metg": metg.measure_metg, "network": network.measure_network,
         "small_workers": shuffles.measure_small_workers, "local_cluster": shuffles.measure_local_cluster,
         "collections": dask_collections.measure_collections, "array_memory": dask_collections.measure_array_memory,
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
@@ -43,7 +43,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
 # The rows of docs/performance.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
                 "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism,"
-                "tpcds,accelerate")
+                "tpcds,accelerate,network")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,

@@ -5,7 +5,7 @@ import os
 import sys
 
 from . import _abi, _context, _tasks
-from ._binding import _logged
+from ._binding import _logged, _task_warnings
 from ._support import _forked
 
 
@@ -21,6 +21,7 @@ def main():
     _logged.keep(logging.INFO)
     os.environ.setdefault("CDASK_PYTHON", sys.executable)  # what a scheduler builds graphs with
     words = ["cdask", *sys.argv[1:]]
+    _task_warnings.forward()
     with _forked.forking():
         return _abi.dk_main(_context.current(), len(words), (ctypes.c_char_p * (len(words) + 1))(*map(str.encode, words)))
 

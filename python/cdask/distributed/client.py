@@ -50,7 +50,7 @@ class Client(Connection, Submitting, Results, Administration, Publishing, Record
     scheduler_file : str, optional
         A file with the scheduler's address, which the scheduler or another client writes. The client waits for it.
     security : Security or dict, optional
-        Certificates for tls:// addresses.
+        Certificates for tls:// addresses. Default: those of a LocalCluster. True gives a new LocalCluster temporary ones.
     asynchronous : bool
         Whether the client is used in an event loop.
     name : str, optional

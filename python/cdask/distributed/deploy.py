@@ -19,8 +19,8 @@ from .._support._sizes import parse_bytes
 from . import local_settings, local_workers
 from .adaptive import Adaptive
 from .local_workers import Processes, Threads
-from .opened import closers, default_client, end_with_interpreter
-from .security import check_encryption
+from .opened import close_clients_of, closers, default_client, end_with_interpreter
+from .security import for_local_cluster, is_owner_only, of_local_clusters, tls_fields, worker_options
 from .shown import bytes_text, dashboard_link, page_of
 from .worker import Worker
 
@@ -62,10 +62,13 @@ class LocalCluster:
     asynchronous : bool
         Whether :meth:`close` returns a coroutine.
     name : str, optional
-    security : object, optional
-    protocol : str, optional
+    security : bool, Security or dict, optional
+        Certificates for TLS. True: those of :meth:`Security.temporary`. Clients of this object get them automatically, and
+        others from its attribute `security`.
+    protocol : {"tcp", "tls"}, optional
+        Default: "tls" with `security`. Without it, "tls" uses the configured or else temporary certificates.
     interface : str, optional
-        Not supported: a local cluster uses TCP, at 127.0.0.1 or at `host`.
+        Not supported: a local cluster listens at 127.0.0.1 or at `host`.
     memory_limit : int, float or str, optional
         Memory limit of each worker: a number of bytes, "4GB", or a fraction of the memory. 0: no limit. Default: an
         equal share, or all of the memory for workers in threads.
@@ -90,6 +93,8 @@ class LocalCluster:
     Worker processes get the ``distributed.*`` keys and the ``temporary-directory`` that :class:`cdask.config.set` has set when the
     cluster is created. Workers in threads get only the directory, and the scheduler gets none. A warning names the ignored keys.
 
+    ``distributed.comm.owner-only`` applies to all of them, and refuses the other users of the machine.
+
     A restarted worker has the environment and the ``sys.path`` that its nanny started with, also after :meth:`Client.restart`.
     """
 
@@ -101,27 +106,30 @@ class LocalCluster:
         self._owner = os.getpid()
         self._scaling, self._adaptive = threading.RLock(), None
         self._next_name = 0  # workers are named by numbers, as Dask's
-        _refuse(security=security or None, interface=interface,
-                protocol=None if protocol in ("tcp", "tcp://") else protocol)
+        _refuse(interface=interface)
         warn_of_unused("LocalCluster", {"worker_dashboard_address": worker_dashboard_address or None},
                        "only the scheduler's dashboard can be chosen")
         self.name, self.asynchronous, self._processes = name or f"cdask-{os.getpid()}", asynchronous, processes
         self.n_workers, self.threads_per_worker = _shared_out(n_workers, threads_per_worker)
         if memory_limit not in (None, "auto"):
             _nbytes(memory_limit)
-        check_encryption("tcp://")
+        self.security = for_local_cluster(security, protocol)
         self._limit = 1 / max(self.n_workers, 1) if memory_limit in (None, "auto") else memory_limit
         self._has_own_limit, self._local_directory = memory_limit not in (None, "auto"), local_directory
         self._settings = local_settings.set_by_program()
         local_settings.warn_of_ignored(self._settings, processes, resources)
         self._host = host = host or ip or "127.0.0.1"
         self._words = _words(host, self.threads_per_worker, self._limit, resources, local_directory, nanny, silence_logs)
+        self._words += worker_options(self.security)
         _tasks.begin()
         options = _abi.dk_cluster_options(no_workers=True, host=host.encode(), port=scheduler_port or 0,
-                                          dashboard_address=(dashboard_address or "").encode())
+                                          dashboard_address=(dashboard_address or "").encode(), owner_only=is_owner_only(),
+                                          **tls_fields(self.security, "scheduler", "tls://"))
         handle = _abi.cluster_p()
         call(_abi.dk_cluster_open, _context.current(), ctypes.byref(options), ctypes.byref(handle))
         self._handle = handle
+        if self.security:
+            of_local_clusters[self.scheduler_address] = self.security
         _warn_of_port(dashboard_address, self._dashboard())
         _open_clusters.add(self)
         end_with_interpreter()
@@ -170,7 +178,7 @@ class LocalCluster:
             None: there is no dashboard.
         """
         link = self._dashboard()
-        return link and dashboard_link(*urllib.parse.urlsplit(link).netloc.rsplit(":", 1))
+        return link and dashboard_link(*urllib.parse.urlsplit(link).netloc.rsplit(":", 1), link.partition(":")[0])
 
     def get_client(self):
         """The current client if it was opened with this cluster, else a new one.
@@ -412,7 +420,7 @@ class LocalCluster:
             group.end()
 
     def close(self, timeout=None):
-        """Stops the workers and the scheduler. Further calls do nothing.
+        """Stops the workers and the scheduler, and closes their clients in this process. Further calls do nothing.
 
         Parameters
         ----------
@@ -425,8 +433,13 @@ class LocalCluster:
             An asynchronous cluster returns a coroutine instead.
         """
         if self.asynchronous:
-            return asyncio.to_thread(self._close)
-        return self._close()
+            return asyncio.to_thread(self._close_with_clients)
+        return self._close_with_clients()
+
+    def _close_with_clients(self):
+        if self._handle and self._owner == os.getpid():
+            close_clients_of(self.scheduler_address)
+        self._close()
 
     def _close(self):
         handle, self._handle = self._handle, None
@@ -446,7 +459,7 @@ class LocalCluster:
         return self
 
     def __exit__(self, *problem):
-        self._close()
+        self._close_with_clients()
 
     def __await__(self):
         async def started():
@@ -457,7 +470,7 @@ class LocalCluster:
         return self
 
     async def __aexit__(self, *problem):
-        await asyncio.to_thread(self._close)
+        await asyncio.to_thread(self._close_with_clients)
 
     def __del__(self):
         if getattr(self, "_handle", None):
@@ -502,7 +515,7 @@ def _text_of(lines):
 def _refuse(**options):
     for name, value in options.items():
         if value is not None:
-            raise NotImplementedError(f"{name}={value!r}: a local cluster uses TCP, at 127.0.0.1 or at host=")
+            raise NotImplementedError(f"{name}={value!r}: a local cluster listens at 127.0.0.1 or at host=")
 
 
 def _warn_of_port(asked, link):

@@ -36,6 +36,7 @@ static dk_status refuse(dk_task *task, const dk_value *args, size_t nargs, dk_va
     dk_task_secede(task);
     dk_task_rejoin(task);
     dk_worker_log(dk_task_context(task), "INFO", "refused");
+    (void)dk_worker_warn("refused", NULL);
     DK_TRY(dk_task_raise(task, "\x80\x04N.", 4, "\x80\x04N.", 4));
     DK_TRY(dk_task_trace(task, "in refuse()"));
     return DK_EINVAL;
