@@ -33,6 +33,45 @@ static dk_status read_number(const struct pickle_node *node, struct wire_value *
     return is_number ? DK_OK : DK_ENOTSUP;
 }
 
+/* 'i' or 'u' for a dtype of little-endian integers of this size, else 0. */
+static int integer_kind(const struct pickle_node *dtype, uint32_t nbytes)
+{
+    if (!dtype || !pickle_node_is_call(dtype, "numpy", "dtype") || nbytes < 1 || nbytes > 8)
+        return 0;
+    const struct pickle_node *code = pickle_node_arg(dtype, 0), *state = pickle_node_state(dtype);
+    if (!code || !state || state->kind != PICKLE_TUPLE || state->count < 2 ||
+        pickle_node_is_text(state->parts[1], ">"))
+        return 0;
+    for (const char *kind = "iu"; *kind; kind++)
+        if (pickle_node_is_text(code, (char[]){*kind, (char)('0' + nbytes), 0}))
+            return *kind;
+    return 0;
+}
+
+/* Dask numbers some chunks with NumPy's integers, which equal Python's as keys. */
+static dk_status read_numpy_integer(const struct pickle_node *node, struct wire_value *out)
+{
+    if (!pickle_node_is_call(node, "numpy._core.multiarray", "scalar") &&
+        !pickle_node_is_call(node, "numpy.core.multiarray", "scalar"))
+        return DK_ENOTSUP;
+    const struct pickle_node *data = pickle_node_arg(node, 1);
+    struct wire_value value;
+    if (!data || data->kind != PICKLE_PLAIN || pickle_unpack_leaf(data, &value, NULL) != DK_OK ||
+        value.kind != WIRE_BIN)
+        return DK_ENOTSUP;
+    int kind = integer_kind(pickle_node_arg(node, 0), value.count);
+    if (!kind)
+        return DK_ENOTSUP;
+    const uint8_t *bytes = (const uint8_t *)value.as.bytes;
+    uint64_t bits = kind == 'i' && bytes[value.count - 1] >> 7 ? UINT64_MAX : 0;
+    for (uint32_t i = value.count; i-- > 0;)
+        bits = bits << 8 | bytes[i];
+    *out = wire_int((int64_t)bits);
+    if (kind == 'u' && bits > INT64_MAX)
+        out->kind = WIRE_UINT;
+    return DK_OK;
+}
+
 static dk_status read_key(struct arena *arena, const struct pickle_node *node, int depth,
                           struct wire_value *out)
 {
@@ -47,6 +86,8 @@ static dk_status read_key(struct arena *arena, const struct pickle_node *node, i
         return read_tuple(arena, node, depth, out);
     case PICKLE_PLAIN:
         return read_number(node, out);
+    case PICKLE_CALL:
+        return read_numpy_integer(node, out);
     default:
         return DK_ENOTSUP;
     }

@@ -90,6 +90,8 @@ class TwinClient(distributed.Client):
         """cdask's future of the same result. It waits, since the scheduler may hear of this connection's tasks later."""
         with self.as_current():
             distributed.wait([future])
+        if future.status == "error" and not self.sync(self.scheduler.get_task_status, keys=[future.key]).get(future.key):
+            future.result()  # its graph was refused, so the scheduler would never report on the key
         made = Future(future.key, self.cdask_client)
         made._wait()
         return made
