@@ -6,6 +6,7 @@ import sys
 
 from . import _abi, _context, _tasks
 from ._binding import _logged
+from ._for_dask import _dask_coordination
 from ._support import _forked
 
 
@@ -18,6 +19,7 @@ def main():
         The exit status.
     """
     _tasks.begin()
+    _dask_coordination.install()
     _logged.keep(logging.INFO)
     os.environ.setdefault("CDASK_PYTHON", sys.executable)  # what a scheduler builds graphs with
     words = ["cdask", *sys.argv[1:]]

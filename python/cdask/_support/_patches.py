@@ -65,6 +65,14 @@ SUBMIT_GRAPH = Internal(
 RUN_ON_SCHEDULER = Internal(
     "distributed.client", "Client._run_on_scheduler", "self, function, ...",
     "client.to_dask().run_on_scheduler() works on cdask's LocalCluster")
+LOCK_CLIENT = Internal(
+    "distributed.semaphore", "get_client", "",
+    "Dask's locks, events, variables and queues work in the tasks of cdask's clients, as xarray's to_netcdf() needs")
+LOCK_ACQUIRE = Internal("distributed.semaphore", "Semaphore.acquire", "self, ...", LOCK_CLIENT.guarantee)
+EVENT_CLIENT = Internal("distributed.event", "get_client", "", LOCK_CLIENT.guarantee)
+VARIABLE_CLIENT = Internal("distributed.variable", "get_client", "", LOCK_CLIENT.guarantee)
+QUEUE_CLIENT = Internal("distributed.queues", "get_client", "", LOCK_CLIENT.guarantee)
+MULTI_LOCK_WORKER = Internal("distributed.multi_lock", "get_worker", "", LOCK_CLIENT.guarantee)
 
 GATHER = Internal(
     "Scheduler", "handlers.gather", "keys, ...",
