@@ -30,6 +30,7 @@
 #include <cdask/joins.h>
 #include <cdask/json.h>
 #include <cdask/memory.h>
+#include <cdask/ndarray.h>
 #include <cdask/nested.h>
 #include <cdask/parquet.h>
 #include <cdask/partitions.h>
