@@ -1154,6 +1154,26 @@ functions(
     dk_concat=(dk_frame, frame_p, c_size_t, POINTER(dk_concat_options)),
 )
 
+# ndarray.h
+
+DK_NDARRAY_NDIM_MAX = 8
+
+
+class dk_ndarray(Structure):
+    _fields_ = [("data", c_void_p), ("type", dk_type), ("ndim", c_int32), ("shape", c_int64 * 8), ("strides", c_int64 * 8)]
+
+
+functions(
+    release,
+    dk_ndarray_sum=(dk_status, POINTER(dk_ndarray), c_uint32, c_bool, dk_type, c_void_p, POINTER(c_int64), c_void_p, error_p),
+    dk_ndarray_extreme=(dk_status, POINTER(dk_ndarray), c_uint32, c_bool, c_bool, c_void_p, error_p),
+    dk_ndarray_quantile_bounds=(dk_status, context_p, POINTER(dk_ndarray), c_uint32, POINTER(c_double), c_int32, c_void_p,
+                                c_void_p, POINTER(c_int64), error_p),
+    dk_ndarray_histogram=(dk_status, POINTER(dk_ndarray), POINTER(c_double), c_int32, POINTER(c_int64), error_p),
+    dk_ndarray_where=(dk_status, POINTER(dk_ndarray), POINTER(dk_ndarray), POINTER(dk_ndarray), c_void_p, error_p),
+    dk_ndarray_decompress=(dk_status, context_p, c_char_p, c_void_p, c_size_t, c_void_p, c_size_t, error_p),
+)
+
 # nested.h
 
 functions(
