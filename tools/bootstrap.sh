@@ -106,6 +106,9 @@ check|check-all|servers|bench)
     requirements create_venv build/venv tests/requirements.txt
     requirements add_to_venv build/venv tests/requirements-s3.txt
     ;;&
+check-all|servers|bench)
+    requirements add_to_venv build/venv tests/requirements-arrays.txt
+    ;;&
 check|check-all)
     requirements create_venv build/venv-2022 tests/requirements-2022.txt
     ;;&
@@ -115,13 +118,15 @@ check-all|docs)
 coverage)
     requirements create_venv build/venv-coverage tests/requirements.txt
     requirements add_to_venv build/venv-coverage tests/requirements-s3.txt
+    requirements add_to_venv build/venv-coverage tests/requirements-arrays.txt
     requirements add_to_venv build/venv-coverage tests/requirements-coverage.txt
     ;;
 bench)
     # Without one of these, only its rows are left out.
     (requirements create_venv build/venv-ray bench/requirements-ray.txt) || true
     (requirements add_to_venv build/venv bench/requirements-tpcds.txt --upgrade --target build/benchbox) || true
+    (requirements add_to_venv build/venv bench/requirements-tuned-dask.txt --upgrade --target build/tuned-dask) || true
     # So that no peer is timed while Python compiles it. Some packages have files that are no Python.
-    build/venv/bin/python -m compileall -qq -j 0 build/venv build/venv-ray build/benchbox || true
+    build/venv/bin/python -m compileall -qq -j 0 build/venv build/venv-ray build/benchbox build/tuned-dask || true
     ;;
 esac

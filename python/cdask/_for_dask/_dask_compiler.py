@@ -1,9 +1,12 @@
 """Compiles Dask's tasks to programs (_dask_programs.py)."""
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from .. import config
+from .._array_steps._versions import is_known
 from .._binding._table_versions import Versioned
 from ._dask_api import CALLS, EXECUTE_SUBGRAPH, Alias, DataNode, GraphNode, TaskRef
 from ._dask_programs import Program, Step, call_node
@@ -22,21 +25,68 @@ def ordered(keys: Any) -> Any:
         return sorted(keys, key=str)
 
 
+def program_maker() -> Callable[[int, Sequence[Step], int], Program]:
+    """With the fast steps for arrays, where they apply."""
+    is_wanted = str(config.get("array.kernels", True)).lower() not in ("false", "0")
+    if not (is_wanted and sys.modules.get("dask.array") and is_known("dask") and is_known("numpy")):
+        return Program
+    from .._array_steps._rewrite import rewritten
+    return rewritten
+
+
+def is_index(key: Any, task: Any) -> bool:
+    """Whether it holds the positions that a selection takes from one chunk. They are few enough to travel with each task."""
+    return type(task) is DataNode and type(key) is str and key.startswith(("shuffle-taker-", "shuffle-sorter-"))
+
+
+class Listing:
+    """The steps of a task or of a fused subgraph, in which those of its own subgraphs are inlined."""
+
+    __slots__ = ("steps", "result", "program")
+
+    def __init__(self, ninputs: int, steps: Sequence[Step], result: int) -> None:
+        """The function of a step may be a listing. Its first operand is then the register before those of its constants."""
+        self.steps: list[Step] = []
+        self.program: Program | None = None
+        self.result = self.inline(steps, result, list(range(ninputs)), 0, ninputs)
+
+    def inline(self, steps: Sequence[Step], result: int, registers: list[int], base: int, ninputs: int) -> int:
+        def moved(register: int) -> int:
+            return base + register if register < 0 else registers[register]
+
+        for function, operands, keywords in steps:
+            if type(function) is Listing:
+                registers.append(self.inline(function.steps, function.result, [*map(moved, operands[1:])], operands[0], ninputs))
+            else:
+                registers.append(ninputs + len(self.steps))
+                self.steps.append((function, tuple(map(moved, operands)), keywords))
+        return moved(result)
+
+
 class Compiler:
     """For the tasks of one graph."""
 
     def __init__(self) -> None:
-        self.programs: dict[Any, Program] = {}  # they keep the functions alive, whose ids are in the keys
-        self.subgraphs: dict[Any, tuple[Compiled, Any]] = {}  # the tasks of a blockwise layer have the same
+        self.make_program = program_maker()
+        self.listings: dict[Any, Listing] = {}  # they keep the functions alive, whose ids are in the keys
+        self.subgraphs: dict[Any, tuple[tuple[Listing, list[Any]], Any]] = {}  # the tasks of a blockwise layer have the same
         self.versions: set[str] = set()  # that the constants of the last task carry
 
-    def compile(self, task: Any, keys: Sequence[Any]) -> Compiled:
-        """The results of `keys` are the program's inputs."""
+    def compile(self, task: Any, keys: Sequence[Any], tasks: Mapping[Any, Any] | None = None) -> Compiled:
+        """The results of `keys` are the program's inputs. Its other dependencies are data in `tasks`, and become constants.
+
+        Data that stay a task of their own may come late in the order, and until then the other inputs wait in memory."""
         self.versions.clear()
         draft = Draft(self, keys)
-        return draft.finish(draft.operand(task))
+        if tasks is not None and len(keys) < len(task.dependencies):
+            for key in ordered(task.dependencies.difference(keys)):
+                draft.registers[key] = draft.constant(tasks[key].value)
+        listing = draft.finish(draft.operand(task))
+        if listing.program is None:
+            listing.program = self.make_program(len(keys), listing.steps, listing.result)
+        return listing.program, tuple(draft.constants[::-1])
 
-    def subgraph(self, tasks: Mapping[Any, Any], wanted: Any, keys: Sequence[Any]) -> Compiled:
+    def subgraph(self, tasks: Mapping[Any, Any], wanted: Any, keys: Sequence[Any]) -> tuple[Listing, list[Any]]:
         """Depth first, without recursion: fused chains may be long."""
         if found := self.subgraphs.get(identity := (id(tasks), wanted, *keys)):
             return found[0]
@@ -52,7 +102,7 @@ class Compiler:
                 begun.add(key)
                 stack.append((key, True))
                 stack += [(one, False) for one in ordered(tasks[key].dependencies)][::-1]
-        compiled = draft.finish(known[wanted])
+        compiled = draft.finish(known[wanted]), draft.constants
         self.subgraphs[identity] = compiled, tasks
         return compiled
 
@@ -75,7 +125,7 @@ class Draft:
         self.constants.append(value)
         return -len(self.constants)
 
-    def step(self, function: Callable[..., Any], operands: tuple[int, ...], keywords: tuple[str, ...] = ()) -> int:
+    def step(self, function: Any, operands: tuple[int, ...], keywords: tuple[str, ...] = ()) -> int:
         self.steps.append((function, operands, keywords))
         self.shape += id(function), operands, keywords
         return self.ninputs + len(self.steps) - 1
@@ -85,8 +135,9 @@ class Draft:
         kind = type(node)
         if kind in CALLS:
             if node.func is EXECUTE_SUBGRAPH:
-                program, constants = self.compiler.subgraph(*node.args[:3])
-                return self.step(program, (self.constant(constants), *map(self.operand, node.args[3:])))
+                (listing, constants), base = self.compiler.subgraph(*node.args[:3]), -len(self.constants)
+                self.constants += constants
+                return self.step(listing, (base, *map(self.operand, node.args[3:])))
             operands = tuple(map(self.operand, (*node.args, *node.kwargs.values())))
             return self.step(node.func, operands, tuple(node.kwargs))
         if kind is Alias:
@@ -100,8 +151,8 @@ class Draft:
         keys = tuple(node.dependencies)
         return self.step(call_node, (self.constant(node), self.constant(keys), *map(self.registers.__getitem__, keys)))
 
-    def finish(self, result: int) -> Compiled:
-        programs, shape = self.compiler.programs, (self.ninputs, result, *self.shape)
-        if (program := programs.get(shape)) is None:
-            program = programs[shape] = Program(self.ninputs, self.steps, result)
-        return program, tuple(self.constants[::-1])
+    def finish(self, result: int) -> Listing:
+        listings, shape = self.compiler.listings, (self.ninputs, result, *self.shape)
+        if (listing := listings.get(shape)) is None:
+            listing = listings[shape] = Listing(self.ninputs, self.steps, result)
+        return listing

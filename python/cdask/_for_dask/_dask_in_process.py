@@ -19,6 +19,7 @@ from .._binding import _exceptions
 from .._binding._errors import call, check
 from .._conversion import _values
 from .._support._collector import collector_paused
+from ._dask_api import DataNode
 from ._dask_compiler import Compiler, ordered
 
 FUNCTION = b"python.local"
@@ -141,13 +142,15 @@ class Graph:
                     continue
                 if (task := tasks.get(key)) is None or type(task).__name__ == "P2PBarrierTask":
                     return False
+                if type(task) is DataNode and step.task is not None:  # it becomes a constant
+                    continue
                 found = steps[key] = step.inputs[key] = Step(run, task)
                 stack.append((found, iter(ordered(task.dependencies))))
                 break
             else:
                 stack.pop()
                 if stack:
-                    step.task = compiler.compile(step.task, list(step.inputs))
+                    step.task = compiler.compile(step.task, list(step.inputs), tasks)
                     add(step)
         return True
 

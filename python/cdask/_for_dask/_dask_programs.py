@@ -4,7 +4,7 @@ A program is pickled once for all its tasks. It also runs faster than Dask's fus
 """
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 # A function, the registers of its arguments, and the keywords of the last ones.
@@ -24,6 +24,13 @@ class Program:
                 dead[i].append(register)
         self.steps = [(ninputs + i, *step, dead[i]) for i, step in enumerate(steps)]
         self.result, self.blanks = result, (None,) * len(steps)
+
+    @classmethod
+    def renumbered(cls, inputs: Sequence[int], steps: Mapping[int, Step], result: int) -> Program:
+        """Of some steps of another program, by their registers there. A constant that is not among `inputs` keeps its register."""
+        new = {register: i for i, register in enumerate((*inputs, *steps))}
+        return cls(len(inputs), [(function, tuple(map(new.get, operands, operands)), keywords)
+                                 for function, operands, keywords in steps.values()], new.get(result, result))
 
     def __call__(self, constants: Sequence[Any], *inputs: Any) -> Any:
         registers = [*inputs, *self.blanks, *constants]

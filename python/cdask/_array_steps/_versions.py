@@ -1,0 +1,20 @@
+"""The versions whose functions the fast steps are known to match."""
+from __future__ import annotations
+
+import functools
+import sys
+
+from .._support._requirements import release_of
+
+# The oldest and the newest.
+KNOWN = {"dask": ("2025.4", "2026.11"), "numpy": ("1.26", "2.5"), "xarray": ("2025.6", "2026.12"), "zarr": ("3.1", "3.5")}
+
+
+@functools.cache
+def is_between(version: str, oldest: str, newest: str) -> bool:
+    return release_of(oldest) <= release_of(version) <= release_of(newest)
+
+
+def is_known(package: str) -> bool:
+    """False, too, if it is not imported."""
+    return is_between(getattr(sys.modules.get(package), "__version__", ""), *KNOWN[package])

@@ -1,0 +1,94 @@
+"""The bytes of a Zarr chunk, for the codecs that need no buffer between them and the array."""
+from __future__ import annotations
+
+import struct
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+import numcodecs
+import numpy as np
+from zarr import codecs
+
+from . import _kernels
+from ._kernels import Unsupported, require
+
+COMPRESSORS = numcodecs.Zstd, numcodecs.Blosc, numcodecs.GZip, numcodecs.Zlib
+BLOSC_HEADER = struct.Struct("<4xI4xI")  # the sizes before and after compression
+
+
+class ChunkFormat(NamedTuple):
+    shape: tuple[int, ...]
+    dtype: Any  # with the stored byte order
+    order: Any
+    compressor: Any  # of numcodecs, or None
+    checksum: Any = None  # likewise
+
+    def is_layout_of(self, x: Any) -> bool:
+        return bool(x.shape == self.shape and x.dtype == self.dtype and x.flags[self.order])
+
+    def empty(self) -> Any:
+        return np.empty(self.shape, self.dtype, self.order)
+
+    def decode(self, data: Any, chunk: Any) -> None:
+        """Fills a chunk that has this layout.   Errors: ValueError or RuntimeError if `data` are damaged."""
+        out = chunk.reshape(-1, order=self.order).view(np.uint8)
+        if self.checksum:
+            data = np.frombuffer(self.checksum.decode(data), np.uint8)
+        if self.compressor is None:
+            if len(data) != len(out):
+                raise ValueError(f"it has {len(data)} bytes, not {len(out)}")
+            out[:] = data
+        elif type(self.compressor) is numcodecs.Blosc:  # which trusts its header
+            nbytes, ncompressed = BLOSC_HEADER.unpack_from(data) if len(data) >= BLOSC_HEADER.size else (0, 0)
+            if nbytes != len(out) or ncompressed > len(data):
+                raise ValueError(f"the Blosc data do not decompress to {len(out)} bytes")
+            self.compressor.decode(data, out)
+        else:
+            _kernels.decompress(self.compressor.codec_id, data, out)
+
+    def encode(self, chunk: Any) -> bytes:
+        """The result shares no memory with the chunk, as a store may keep it."""
+        data = np.asarray(chunk, self.dtype).ravel(self.order)
+        data = self.compressor.encode(data) if self.compressor else data.tobytes()
+        return bytes(self.checksum.encode(data) if self.checksum else data)
+
+
+def compressor_of(codec: Any) -> Any:
+    if type(codec) is codecs.ZstdCodec:
+        return numcodecs.Zstd(codec.level, codec.checksum)
+    if type(codec) is codecs.GzipCodec:
+        return numcodecs.GZip(codec.level)
+    if type(codec) is codecs.BloscCodec:
+        return codec._blosc_codec
+    raise Unsupported
+
+
+def text_of(option: Any) -> Any:
+    """Some versions of zarr-python have enums where others have strings."""
+    return getattr(option, "value", option)
+
+
+def format_of_codecs(chain: Sequence[Any], shape: tuple[int, ...], dtype: Any) -> ChunkFormat:
+    """For format 3."""
+    serializer, *rest = chain
+    checksum = None
+    if rest and type(rest[-1]) is codecs.Crc32cCodec and hasattr(numcodecs, "CRC32C"):
+        checksum, rest = numcodecs.CRC32C(location="end"), rest[:-1]
+    require(type(serializer) is codecs.BytesCodec and len(rest) <= 1)
+    stored = dtype.newbyteorder(">" if text_of(serializer.endian) == "big" else "<")
+    return ChunkFormat(shape, stored, "C", compressor_of(rest[0]) if rest else None, checksum)
+
+
+def formats_of(array: Any) -> tuple[ChunkFormat, ChunkFormat | None]:
+    """That of its chunks, and that of the index of a shard if it has shards."""
+    metadata = array.metadata
+    require(array.dtype.kind in "biufc")
+    if metadata.zarr_format == 2:
+        require(not metadata.filters and (metadata.compressor is None or type(metadata.compressor) in COMPRESSORS))
+        return ChunkFormat(array.chunks, array.dtype, metadata.order, metadata.compressor), None
+    if [type(one) for one in metadata.codecs] != [codecs.ShardingCodec]:
+        return format_of_codecs(metadata.codecs, array.chunks, array.dtype), None
+    [sharding], counts = metadata.codecs, [outer // inner for outer, inner in zip(array.shards, array.chunks)]
+    index = format_of_codecs(sharding.index_codecs, (*counts, 2), np.dtype(np.uint64))
+    require(index.compressor is None)
+    return format_of_codecs(sharding.codecs, array.chunks, array.dtype), index
