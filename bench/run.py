@@ -16,9 +16,9 @@ from pathlib import Path
 
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
-from rows import (analysis, cluster, core, dask_collections, everyday, files, frames, functions, growth, kernels, lakehouse, metg,
-                  nested, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles, simulated,
-                  sorting, tasks, tpcds)
+from rows import (analysis, arrays, cluster, core, dask_collections, everyday, files, frames, functions, growth, kernels, lakehouse,
+                  metg, nested, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles,
+                  simulated, sorting, tasks, tpcds)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -38,16 +38,17 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "transfer": cluster.measure_transfer, "metg": metg.measure_metg,
         "small_workers": shuffles.measure_small_workers, "local_cluster": shuffles.measure_local_cluster,
         "collections": dask_collections.measure_collections, "array_memory": dask_collections.measure_array_memory,
+        "arrays": arrays.measure_arrays,
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
 
 # The rows of docs/performance.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
                 "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism,"
-                "tpcds")
+                "tpcds,arrays")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,
-                    "python_tasks": 3, "array_memory": 1, "parallelism": 1, "tpch_categories": 1}
+                    "python_tasks": 3, "array_memory": 1, "parallelism": 1, "tpch_categories": 1, "arrays": 1}
 
 
 def machine():
