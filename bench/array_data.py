@@ -1,6 +1,6 @@
 """Gridded data for peers/array_programs.py, each variable in a Zarr store of its own.
 
-Four years of daily weather are float32 with 16 significant bits, 378 MB a variable in chunks of 19 MB. `air` and `sea` have format
+Four years of daily weather are float32 of 16 significant bits, 378 MB a variable in chunks of 19 MB. `air` and `sea` have format
 3 with zstd, the winds format 2 with Blosc, and `air` is also in NetCDF files as scaled int16. 24 satellite images are uint16.
 """
 import shutil

@@ -23,9 +23,11 @@ def measure_arrays(settings: Any) -> tuple[dict[str, Any], bool]:
         return {"arrays": turns}, False
     names = [line["name"] for line in turns["cdask"][0]]
     found = {field: {name: medians(turns, field, name) for name in names} for field in (*FIELDS, "checksum")}
-    rows = [[name, *(form.format(found[field][name][label]) for field, form in FIELDS.items() for label in turns)] for name in names]
-    rows.append(["cdask's share, geometric mean", *(f"{geometric_mean(of['cdask'] / of[label] for of in found[field].values()):.2f}"
-                                                    for field in FIELDS for label in turns)])
+    rows = [[name, *(form.format(found[field][name][label]) for field, form in FIELDS.items() for label in turns)]
+            for name in names]
+    rows.append(["cdask's share, geometric mean",
+                 *(f"{geometric_mean(of['cdask'] / of[label] for of in found[field].values()):.2f}"
+                   for field in FIELDS for label in turns)])
     print_table("xarray and arrays; the targets are 0.4 of Dask's time, 0.6 of its memory, and less time than with flox, numbagg "
                 "and zarrs (tuned)", ["program", *turns, *(f"{label}'s peak" for label in turns)], rows)
     agree = all(math.isclose(one, of["cdask"], rel_tol=1e-4) for of in found["checksum"].values() for one in of.values())

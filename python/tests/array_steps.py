@@ -9,6 +9,9 @@ import pytest
 import cdask
 from cdask._array_steps import _kernels, _reductions, _tiles
 
+# NumPy 1 also divides the spare lanes of its last vector, so this warning depends on the length of an array.
+SPURIOUS = {"divide by zero encountered in divide"} if np.__version__.startswith("1.") else set()
+
 
 @pytest.fixture(name="calls")
 def counted_calls(monkeypatch):
@@ -49,7 +52,7 @@ def outcome(lazy, get):
             result = lazy.compute(scheduler=get)
         except (ArithmeticError, ValueError, TypeError) as error:
             result = error
-    return result, {str(one.message) for one in seen if one.category is RuntimeWarning}
+    return result, {str(one.message) for one in seen if one.category is RuntimeWarning} - SPURIOUS
 
 
 def assert_as_numpy(lazy, rtol=0, atol=0):
@@ -58,7 +61,8 @@ def assert_as_numpy(lazy, rtol=0, atol=0):
     if isinstance(expected, Exception):
         assert str(found) == str(expected)
         return expected
-    assert (found.shape, found.dtype, warned) == (expected.shape, expected.dtype, expected_warnings)
+    traits = (found.shape, found.dtype, warned), (expected.shape, expected.dtype, expected_warnings)
+    assert traits[0] == traits[1], (traits, list(lazy.dask.layers))
     if found.dtype.kind == "f" and (rtol or atol):
         np.testing.assert_allclose(found, expected, rtol=rtol, atol=atol)
     else:

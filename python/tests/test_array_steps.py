@@ -97,14 +97,14 @@ def test_sums_are_accurate(dtype):
 
 def test_overflows_warn_and_raise(calls):
     x = one_chunk(np.full((40, 50), 3e38, "f4"))
-    for lazy in (x.sum(0), abs(x).mean(), da.median(x, 0), x * 2 + 1, ((x - x) / 0).max()):
+    for lazy in (x.sum(0), abs(x).mean(), da.median(x, 0), x * 2 + 1, da.sqrt(-x).max()):
         assert not np.isfinite(assert_as_numpy(lazy)).any()
         with np.errstate(all="raise"):
             assert isinstance(assert_as_numpy(lazy), FloatingPointError)
 
 
-@pytest.mark.parametrize("values", [np.ma.masked_invalid(field()), field("c8"), field("i8").astype("m8[s]"), field("i2").astype("O"),
-                                    field("f2") / 100], ids=lambda values: str(values.dtype))
+@pytest.mark.parametrize("values", [np.ma.masked_invalid(field()), field("c8"), field("i8").astype("m8[s]"),
+                                    field("i2").astype("O"), field("f2") / 100], ids=lambda values: str(values.dtype))
 def test_other_chunks_keep_their_functions(values, calls):
     x = da.from_array(values, chunks=-1, asarray=False)
     assert_as_numpy((x + x + x).sum(0))

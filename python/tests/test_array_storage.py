@@ -8,7 +8,7 @@ from array_steps import assert_as_numpy, counted_calls  # noqa: F401
 import cdask
 from cdask.distributed import Client
 
-pytestmark = [pytest.mark.outside, pytest.mark.filterwarnings("ignore:Consolidated metadata", "ignore:numpy.ndarray size changed")]
+pytestmark = [pytest.mark.outside, pytest.mark.filterwarnings("ignore:Consolidated metadata", "ignore:numpy.ndarray size")]
 
 VALUES = np.random.default_rng(0).integers(0, 1000, (22, 30)).astype("f4")
 VALUES[:8, :12] = 7  # the fill value, so these chunks are absent
@@ -38,7 +38,7 @@ def zarr():
 
 
 def create(zarr, store, layout):
-    return zarr.create_array(store, **{"shape": VALUES.shape, "chunks": (4, 6), "dtype": "f4", "fill_value": 7, **LAYOUTS[layout]})
+    return zarr.create_array(store, shape=VALUES.shape, **{"chunks": (4, 6), "dtype": "f4", "fill_value": 7, **LAYOUTS[layout]})
 
 
 def files_in(folder):

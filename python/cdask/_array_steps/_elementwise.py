@@ -36,8 +36,12 @@ def is_plain(operand: Any) -> bool:
 
 def defer_chain(chain: Program, *operands: Any) -> Any:
     """The result of a program of element-wise steps: a Tiled if that pays."""
-    shapes = {one.shape for one in operands if type(one) is np.ndarray}
-    if math.prod(map(math.prod, shapes)) >= 2 * _tiles.TILE_SIZE and all(map(is_plain, operands)):
+    shapes, size_max = [], 1  # if they broadcast against each other
+    for one in operands:
+        if type(one) is np.ndarray and one.shape not in shapes:
+            shapes.append(one.shape)
+            size_max *= one.size
+    if size_max >= 2 * _tiles.TILE_SIZE and all(map(is_plain, operands)):
         try:
             shape = np.broadcast_shapes(*shapes)
         except ValueError:  # which the step at fault reports
@@ -80,8 +84,9 @@ def where(original: Any, condition: Any, x: Any, y: Any) -> Any:
     # NumPy chooses the type, and converts the scalars to it.
     pair = original([True, False], *[np.zeros(1, one.dtype) if shape else one for one, shape in zip((x, y), shapes)])
     require(pair.dtype in _kernels.TYPES)
+    repeated = (0,) * condition.ndim
     return _kernels.where(condition, *[
-        one.astype(pair.dtype, copy=False) if shape else np.ndarray(condition.shape, pair.dtype, pair, offset, (0,) * condition.ndim)
+        one.astype(pair.dtype, copy=False) if shape else np.ndarray(condition.shape, pair.dtype, pair, offset, repeated)
         for one, shape, offset in zip((x, y), shapes, (0, pair.itemsize))])
 
 

@@ -83,4 +83,5 @@ def where(condition: Any, x: Any, y: Any) -> Any:
 
 
 def decompress(codec: str, data: Any, out: Any) -> None:
-    call(_abi.dk_ndarray_decompress, _context.current(), codec.encode(), data.ctypes.data, data.nbytes, pointer_to(out), out.nbytes)
+    call(_abi.dk_ndarray_decompress, _context.current(), codec.encode(), data.ctypes.data, data.nbytes,
+         pointer_to(out), out.nbytes)

@@ -67,7 +67,8 @@ def quantiles_of(x: Tiled, q: Any, axis: Any, keepdims: bool, skip_nan: bool, fo
     require(type(q) in (np.ndarray, np.float64, float, list))
     q, axes = np.asarray(q), x.axes(axis)
     require(q.dtype == np.float64 and q.ndim <= 1 and q.size and ((q >= 0) & (q <= 1)).all())
-    results = [one if keepdims else one.squeeze(tuple(axes)) for one in interpolated(x, axes, q.ravel().tolist(), skip_nan, formula)]
+    results = [one if keepdims else one.squeeze(tuple(axes))
+               for one in interpolated(x, axes, q.ravel().tolist(), skip_nan, formula)]
     return np.stack(results) if q.ndim else results[0][()]
 
 

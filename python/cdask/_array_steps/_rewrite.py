@@ -4,10 +4,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import partial
+from typing import Any
 
 from .._for_dask._dask_programs import Program, Step
 from . import _elementwise
-from ._rules import Kind, replacement
+from ._rules import Kind, has_rule, replacement
 
 READS_MAX = 4  # a chain holds all its inputs at once
 
@@ -77,3 +78,20 @@ def rewritten(ninputs: int, steps: Sequence[Step], result: int) -> Program:
     for chain in rewriter.chains():
         rewriter.join(chain)
     return Program.renumbered(range(ninputs), rewriter.steps, result)
+
+
+class Templates:
+    """Rewrites programs once if they differ only in unknown functions: Dask makes a partial for each task of some layers."""
+
+    def __init__(self) -> None:
+        self.programs: dict[Any, Program] = {}  # the caller keeps the functions alive, whose ids are in the keys
+
+    def program(self, ninputs: int, steps: Sequence[Step], result: int) -> Program:
+        known: list[Any] = [function if has_rule(function) else None for function, _, _ in steps]
+        others = [step[0] for step, function in zip(steps, known) if function is None]
+        if len(others) == len(steps):
+            return Program(ninputs, steps, result)
+        key = ninputs, result, *map(id, known), *[step[1:] for step in steps]
+        if (template := self.programs.get(key)) is None:
+            template = self.programs[key] = rewritten(ninputs, [(one, *step[1:]) for one, step in zip(known, steps)], result)
+        return template.filled(iter(others))

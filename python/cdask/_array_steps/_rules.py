@@ -5,6 +5,7 @@ import enum
 import functools
 import importlib
 import inspect
+import sys
 from collections.abc import Callable
 from functools import partial
 from typing import Any, NamedTuple
@@ -110,10 +111,14 @@ def is_aggregate(function: Any) -> bool:
     if type(function).__name__ != "Compose" or not type(function).__module__.endswith("toolz.functoolz"):
         return False
     first, last = function.first, function.funcs[-1]
-    dask = importlib.import_module("dask.array")
+    dask = sys.modules["dask.array"]
     reducers = np.sum, np.min, np.max, np.any, np.all, dask.reductions._nanmin_skip, dask.reductions._nanmax_skip
     return (len(function.funcs) == 1 and type(first) is type(last) is partial and first.func is dask.core._concatenate2
             and id(last.func) in map(id, reducers) and last.keywords.keys() - {"dtype"} == {"axis", "keepdims"})
+
+
+def has_rule(function: Any) -> bool:
+    return id(function.func if type(function) is partial else function) in rules_by_id() or is_aggregate(function)
 
 
 def replacement(function: Any, noperands: int, keywords: tuple[str, ...]) -> tuple[Kind, Any]:

@@ -30,8 +30,8 @@ def program_maker() -> Callable[[int, Sequence[Step], int], Program]:
     is_wanted = str(config.get("array.kernels", True)).lower() not in ("false", "0")
     if not (is_wanted and sys.modules.get("dask.array") and is_known("dask") and is_known("numpy")):
         return Program
-    from .._array_steps._rewrite import rewritten
-    return rewritten
+    from .._array_steps._rewrite import Templates
+    return Templates().program
 
 
 def is_index(key: Any, task: Any) -> bool:
@@ -51,16 +51,19 @@ class Listing:
         self.result = self.inline(steps, result, list(range(ninputs)), 0, ninputs)
 
     def inline(self, steps: Sequence[Step], result: int, registers: list[int], base: int, ninputs: int) -> int:
-        def moved(register: int) -> int:
-            return base + register if register < 0 else registers[register]
-
+        """`registers` has the new numbers of their inputs, and gets those of their results."""
+        if not self.steps and not base and registers == [*range(ninputs)] and Listing not in [type(step[0]) for step in steps]:
+            self.steps += steps  # no register moves
+            return result
         for function, operands, keywords in steps:
-            if type(function) is Listing:
-                registers.append(self.inline(function.steps, function.result, [*map(moved, operands[1:])], operands[0], ninputs))
+            is_nested = type(function) is Listing
+            moved = [base + one if one < 0 else registers[one] for one in operands[is_nested:]]
+            if is_nested:
+                registers.append(self.inline(function.steps, function.result, moved, operands[0], ninputs))
             else:
                 registers.append(ninputs + len(self.steps))
-                self.steps.append((function, tuple(map(moved, operands)), keywords))
-        return moved(result)
+                self.steps.append((function, tuple(moved), keywords))
+        return base + result if result < 0 else registers[result]
 
 
 class Compiler:

@@ -4,7 +4,7 @@ A program is pickled once for all its tasks. It also runs faster than Dask's fus
 """
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 # A function, the registers of its arguments, and the keywords of the last ones.
@@ -27,10 +27,17 @@ class Program:
 
     @classmethod
     def renumbered(cls, inputs: Sequence[int], steps: Mapping[int, Step], result: int) -> Program:
-        """Of some steps of another program, by their registers there. A constant that is not among `inputs` keeps its register."""
+        """Of some steps of another program, by their registers there. A constant outside `inputs` keeps its register."""
         new = {register: i for i, register in enumerate((*inputs, *steps))}
         return cls(len(inputs), [(function, tuple(map(new.get, operands, operands)), keywords)
                                  for function, operands, keywords in steps.values()], new.get(result, result))
+
+    def filled(self, functions: Iterator[Callable[..., Any]]) -> Program:
+        """A copy that has these in the steps whose function is None."""
+        copy = object.__new__(Program)
+        copy.steps = [(step[0], next(functions), *step[2:]) if step[1] is None else step for step in self.steps]
+        copy.result, copy.blanks = self.result, self.blanks
+        return copy
 
     def __call__(self, constants: Sequence[Any], *inputs: Any) -> Any:
         registers = [*inputs, *self.blanks, *constants]

@@ -65,6 +65,13 @@ static CPU_INLINE void count_batch(struct bins bins, const double *values, int64
     }
 }
 
+static CPU_INLINE void load_batch(const void *from, bool is_float32, int64_t step, int64_t n,
+                                  double *batch)
+{
+    for (int64_t i = 0; i < n; i++)
+        batch[i] = is_float32 ? ((const float *)from)[i * step] : ((const double *)from)[i * step];
+}
+
 static CPU_INLINE void count_array(const dk_ndarray *values, struct bins bins, int64_t *counts)
 {
     struct runs runs = runs_along(values, UINT32_MAX);
@@ -76,9 +83,10 @@ static CPU_INLINE void count_array(const dk_ndarray *values, struct bins bins, i
         for (int64_t first = 0; first < runs.length; first += BATCH) {
             const void *from = data + first * runs.stride;
             int64_t n = runs_piece(&runs, first, BATCH);
-            for (int64_t i = 0; i < n; i++)
-                batch[i] =
-                    is_float32 ? ((const float *)from)[i * step] : ((const double *)from)[i * step];
+            if (step == 1)
+                load_batch(from, is_float32, 1, n, batch);
+            else
+                load_batch(from, is_float32, step, n, batch);
             count_batch(bins, batch, n, counts);
         }
     }
