@@ -41,7 +41,7 @@ def read_zarr(array: Any, index: Any) -> Any:
 
 def is_elementwise(decoder: Any) -> bool:
     return (type(decoder) is functools.partial and name_of(decoder.func) in ELEMENTWISE_DECODERS
-            and not any(np.ndim(decoder.keywords.get(name)) for name in ("scale_factor", "add_offset")))
+            and not any(np.ndim(decoder.keywords.get(name, 0)) for name in ("scale_factor", "add_offset")))
 
 
 def load_lazy(lazy: Any) -> Any:

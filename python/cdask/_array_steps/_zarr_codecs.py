@@ -48,8 +48,8 @@ class ChunkFormat(NamedTuple):
 
     def encode(self, chunk: Any) -> bytes:
         """The result shares no memory with the chunk, as a store may keep it."""
-        data = np.asarray(chunk, self.dtype).ravel(self.order)
-        data = self.compressor.encode(data) if self.compressor else data.tobytes()
+        values = np.asarray(chunk, self.dtype).ravel(self.order)
+        data = self.compressor.encode(values) if self.compressor else values.tobytes()
         return bytes(self.checksum.encode(data) if self.checksum else data)
 
 

@@ -34,9 +34,9 @@ def program_maker() -> Callable[[int, Sequence[Step], int], Program]:
     return Templates().program
 
 
-def is_index(key: Any, task: Any) -> bool:
+def is_index(key: Any, tasks: Mapping[Any, Any]) -> bool:
     """Whether it holds the positions that a selection takes from one chunk. They are few enough to travel with each task."""
-    return type(task) is DataNode and type(key) is str and key.startswith(("shuffle-taker-", "shuffle-sorter-"))
+    return type(key) is str and key.startswith(("shuffle-taker-", "shuffle-sorter-")) and type(tasks.get(key)) is DataNode
 
 
 class Listing:
@@ -50,7 +50,7 @@ class Listing:
         self.program: Program | None = None
         self.result = self.inline(steps, result, list(range(ninputs)), 0, ninputs)
 
-    def inline(self, steps: Sequence[Step], result: int, registers: list[int], base: int, ninputs: int) -> int:
+    def inline(self, steps: Sequence[Any], result: int, registers: list[int], base: int, ninputs: int) -> int:
         """`registers` has the new numbers of their inputs, and gets those of their results."""
         if not self.steps and not base and registers == [*range(ninputs)] and Listing not in [type(step[0]) for step in steps]:
             self.steps += steps  # no register moves
