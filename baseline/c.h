@@ -13,6 +13,7 @@
 #define DK_ERROR_KEY_MAX 128
 #define DK_ERROR_MESSAGE_MAX 1024
 #define DK_NAMES(...)
+#define DK_NDARRAY_NDIM_MAX 8
 #define DK_NODISCARD
 #define DK_NO_INDEX INT64_MIN
 #define DK_NUMBERS(...)
@@ -686,6 +687,7 @@ dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes);
 dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
 void dk_digest(const void *data, size_t nbytes, char out[33]);
 void dk_thread_run(dk_value work);
+void dk_end_idle_threads(dk_context *dk);
 int dk_main(dk_context *host, int argc, char **argv);
 typedef struct dk_random_column {
     const char *name;
@@ -1072,6 +1074,19 @@ typedef struct dk_concat_options {
     uint64_t reserved[16];
 } dk_concat_options;
 dk_frame dk_concat(const dk_frame *frames, size_t count, const dk_concat_options *options);
+typedef struct dk_ndarray {
+    const void *data;
+    dk_type type;
+    int32_t ndim;
+    int64_t shape[8];
+    int64_t strides[8];
+} dk_ndarray;
+dk_status dk_ndarray_sum(const dk_ndarray *values, uint32_t axes, bool skip_nan, dk_type type, void *sums, int64_t *counts, void *squares, dk_error *err);
+dk_status dk_ndarray_extreme(const dk_ndarray *values, uint32_t axes, bool skip_nan, bool is_max, void *extremes, dk_error *err);
+dk_status dk_ndarray_quantile_bounds(dk_context *dk, const dk_ndarray *values, uint32_t axes, const double *quantiles, int32_t nquantiles, void *lower, void *upper, int64_t *counts, dk_error *err);
+dk_status dk_ndarray_histogram(const dk_ndarray *values, const double *edges, int32_t nbins, int64_t *counts, dk_error *err);
+dk_status dk_ndarray_where(const dk_ndarray *condition, const dk_ndarray *x, const dk_ndarray *y, void *out, dk_error *err);
+dk_status dk_ndarray_decompress(dk_context *dk, const char *codec, const void *data, size_t nbytes, void *out, size_t nout, dk_error *err);
 dk_type dk_type_nested(dk_context *dk, const char *name);
 const char *dk_type_nested_name(dk_context *dk, dk_type type);
 const char *dk_table_nested_type(const dk_table *table, int32_t column);
