@@ -3,6 +3,7 @@ import dask.array as da
 import numpy as np
 import pytest
 from dask._task_spec import DataNode, Task, TaskRef
+from dask.array.utils import assert_eq
 
 from cdask.distributed import Client
 
@@ -19,6 +20,10 @@ def in_tasks(function, *args):
     def of_block(block, *args):
         return np.array([function(*args)])
     return da.ones(2, chunks=1).map_blocks(of_block, *args, name="in-tasks", meta=np.empty(0, int)).compute().tolist()
+
+
+def test_dasks_assertion_finds_the_persisted_chunks(client):
+    assert_eq(da.arange(4, chunks=2) + 1, np.arange(1, 5), scheduler=client)
 
 
 def test_a_lock_excludes_and_renews_its_lease(client):

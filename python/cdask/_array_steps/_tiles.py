@@ -21,7 +21,7 @@ ALL = slice(None)
 
 # glibc keeps freed memory up to twice the largest block below 32 MiB that it has freed so far. Without such a block, each tile
 # would get new pages, which takes up to four times as long as computing it. This one is never touched.
-np.empty(31 << 20, np.uint8)
+np.empty(8 << 20, np.uint8)
 
 
 def is_large(x: Any) -> bool:

@@ -75,6 +75,10 @@ class FutureRef(TaskRef):
         made.future = future
         return cls.alive.setdefault(future.key, made)
 
+    def result(self, timeout: Any = None) -> Any:
+        """For code that looks into a persisted graph, such as dask.array.utils.assert_eq()."""
+        return self.future.result(timeout)
+
     def __reduce__(self) -> Any:
         return FutureRef.of, (self.future,)
 
