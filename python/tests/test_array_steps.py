@@ -179,3 +179,5 @@ def test_grouped_means_stream():
         means = labelled(da.map_blocks(chunk, chunks=((15,) * 60, 2, 2), meta=np.empty((0, 0, 0)))).groupby("t.month").mean().data
     assert (means.compute(scheduler=cdask.threaded.get, num_workers=1) == 1).all()
     assert len(counts) == 60 and max(counts) <= 3
+    assert (cdask.compute(means, scheduler="threads", num_workers=1)[0] == 1).all()
+    assert len(counts) == 120 and max(counts) <= 3

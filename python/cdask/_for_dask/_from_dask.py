@@ -33,7 +33,7 @@ from ._dask_api import (
     collections_to_expr,
     convert_legacy_graph,
 )
-from ._dask_compiler import Compiler, ordered
+from ._dask_compiler import Compiler, is_index, ordered
 from ._dask_shuffles import task_shuffles
 
 TOKEN = re.compile(r"[0-9a-f]{32}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -154,7 +154,7 @@ class Converter:
             elif self.shares and (known := self.known(key, task)) is not None:
                 made[key] = known
             else:
-                begun[key] = keys = list(ordered(task.dependencies))
+                begun[key] = keys = [one for one in ordered(task.dependencies) if not is_index(one, self.tasks)]
                 stack += keys[::-1]
         return made[wanted]
 
@@ -167,12 +167,12 @@ class Converter:
             inputs = [self.made[one] for one in keys]
         except KeyError:
             raise RuntimeError(f"Cycle detected in Dask: {key!r} depends on itself") from None
-        if type(task) is Alias:
+        if type(task) is Alias and inputs:
             return inputs[0]
         if type(task).__name__ == "P2PBarrierTask":
             raise NotImplementedError("cdask does not run Dask's P2P shuffles: compute the collection with Dask's client, or "
                                       "build it with method='tasks'")
-        compiled, versions = self.compiler.compile(task, keys), self.compiler.versions
+        compiled, versions = self.compiler.compile(task, keys, self.tasks), self.compiler.versions
         arguments = [_values.object_value((DeclaringNode if versions else Node)(*compiled)),
                      *[_abi.dk_lazy(one._handle.frame) for one in inputs]]
         if versions:
