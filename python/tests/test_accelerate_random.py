@@ -61,7 +61,8 @@ ORDERED_ENDS = """
     df.groupby(MASK).mean(numeric_only=True); df.groupby(["s", "k"]).y.mean()
     df.groupby("city").flag.sum().apply(hash, meta=("flag", "i8")); df.groupby("s").k.nunique(); df.groupby("s").y.median()
     df.groupby("id").y.sum(split_out=2); df.groupby(["k", "n"]).size(); df.groupby("n").size().nlargest(3)
-    df.groupby("n").size().to_frame("rows").sort_values("rows"); df.groupby("n").y.max().head(4); df.groupby("n").agg({"y": ["median", "sum"]}); df.sort_values("k").head(5)
+    df.groupby("n").size().to_frame("rows").sort_values("rows"); df.groupby("n").y.max().head(4)
+    df.groupby("n").agg({"y": ["median", "sum"]}); df.sort_values("k").head(5)
     STRING.drop_duplicates()"""
 OPEN_ENDS = """
     STRING.unique(); NUMBER.unique(); df.merge(df[["id", "y"]], on="id"); df.merge(zones, on="k", how="outer")
@@ -79,10 +80,12 @@ def check(seed, folder):
     """Returns the entries of the report, or None if Dask itself fails."""
     generator = random.Random(seed)
     source, is_ordered = generator.choice(list(SOURCES)), generator.random() < 0.9
-    lines = [*(drawn(generator, STEPS) for _ in range(generator.randrange(3))), drawn(generator, ORDERED_ENDS if is_ordered else OPEN_ENDS)]
+    lines = [*(drawn(generator, STEPS) for _ in range(generator.randrange(3))),
+             drawn(generator, ORDERED_ENDS if is_ordered else OPEN_ENDS)]
 
     # Groups follow the partitions of a sort, which cdask does not know.
-    is_ordered &= not any(word in line for line in lines[:-1] for word in ("sort_values", 'set_index("id"')) or "groupby" not in lines[-1]
+    if "groupby" in lines[-1] and any(line.startswith(("df.sort_values", "df.set_index")) for line in lines):
+        is_ordered = False
 
     def program():
         names = {"dd": dd, "np": np, "pd": pd, "df": SOURCES[source](folder)}

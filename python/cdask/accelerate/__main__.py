@@ -12,7 +12,8 @@ from . import install
 def main() -> None:
     parser = argparse.ArgumentParser("python -m cdask.accelerate", description=__doc__, allow_abbrev=False,
                                      usage="%(prog)s [--report] [--compare] (SCRIPT | -m MODULE) [ARGUMENT ...]")
-    parser.add_argument("--report", action="store_true", help="say for each computation what ran natively, and why the rest did not")
+    parser.add_argument("--report", action="store_true",
+                        help="say for each computation what ran natively, and why the rest did not")
     parser.add_argument("--compare", action="store_true",
                         help="compute in Dask too, and print both times and any difference; your functions then run twice")
     parser.add_argument("-m", dest="is_module", action="store_true", help="run a module, as python -m does")

@@ -51,7 +51,8 @@ def is_supported(dtype: Any) -> bool:
 
 def check_source(meta: Any) -> None:
     """Errors: Declined."""
-    need(type(meta) in (pd.DataFrame, pd.Series) and not meta.attrs, f"partitions of the class {type(meta).__name__}, or with attrs")
+    need(type(meta) in (pd.DataFrame, pd.Series) and not meta.attrs,
+         f"partitions of the class {type(meta).__name__}, or with attrs")
     for dtype in dtypes_of(meta):
         need(is_supported(dtype), "unknown categories" if has_unknown_categories(dtype) else f"a column of the dtype {dtype}")
     need(is_supported(dtype := meta.index.dtype) and dtype != "category", f"an index of the dtype {dtype}")
@@ -91,13 +92,15 @@ def finished_column(column: Any, dtype: Any) -> Any:
     if has_unknown_categories(dtype):  # which are those that the partition has
         return column.astype(pd.CategoricalDtype(ordered=dtype.ordered))
     if isinstance(dtype, pd.CategoricalDtype):  # astype() would keep another order of the same categories
-        return type(column)(pd.Categorical(column, dtype=dtype), *column.axes if isinstance(column, pd.Series) else (), name=column.name)
+        values = pd.Categorical(column, dtype=dtype)
+        return pd.Series(values, column.index) if isinstance(column, pd.Series) else pd.CategoricalIndex(values)
     return column if column.dtype == dtype or cannot_be_missing(dtype) and column.hasnans else column.astype(dtype)
 
 
 def finished_index(index: pd.Index, like: pd.Index) -> pd.Index:
     if isinstance(index, pd.MultiIndex):
-        return index.set_levels(list(map(finished_column, index.levels, index_dtypes(like))), verify_integrity=False).set_names(like.names)
+        levels = list(map(finished_column, index.levels, index_dtypes(like)))
+        return index.set_levels(levels, verify_integrity=False).set_names(like.names)
     return finished_column(index, like.dtype).rename(like.name)
 
 

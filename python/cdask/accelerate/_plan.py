@@ -109,7 +109,8 @@ class Plan:
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
         if not self.place.needs_graph:
             return [self.values[root._name] for root in roots]
-        tasks, names = self.native_tasks([one.with_columns(one.lazy, bounds=single(one.lazy), meta=one.meta) for _, one in leaves])
+        tasks, names = self.native_tasks([one.with_columns(one.lazy, bounds=single(one.lazy), meta=one.meta) for _,
+                                          one in leaves])
         return [self.collection(tasks, root, (None, None), [(name, 0)]) for root, name in zip(roots, names, strict=True)]
 
     def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
@@ -122,7 +123,8 @@ class Plan:
             def is_leaf(node: Any) -> bool:
                 native = translator.natives.get(node._name)
                 return bool(native and has_dasks_partitions(native) and (native.pays or type(node) is Aggregated)
-                            and len(native.bounds or ()) == node.npartitions + 1 and not (native.doubts and node._name in partial))
+                            and len(native.bounds or ()) == node.npartitions + 1
+                            and not (native.doubts and node._name in partial))
             return [(node, translator.natives[node._name]) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
 
         is_local = self.place.client is None and not self.place.needs_graph
@@ -172,7 +174,8 @@ class Plan:
         names = []
         with planned_together([native.lazy for native in natives]):
             for native in natives:
-                graph, name = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED, bounds=native.bounds)
+                graph, name = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED,
+                                        bounds=native.bounds)
                 tasks.update(dask.utils.ensure_dict(graph))
                 names.append(name)
         return tasks, names

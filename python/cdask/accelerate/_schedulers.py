@@ -73,7 +73,8 @@ def place_of(collections: Sequence[Any], options: dict[str, Any]) -> Place:
         return Place({}, None, has_own_options(options))
     need(get in (*OWN, *OWN.values()), "the scheduler is the program's own")
     return Place({"scheduler": "sync" if OWN.get(get, get) is local.get_sync else "threads",
-                  "num_workers": options.get("num_workers") or dask.config.get("num_workers", None)}, None, has_own_options(options))
+                  "num_workers": options.get("num_workers") or dask.config.get("num_workers", None)}, None,
+                 has_own_options(options))
 
 
 def own_scheduler(collections: Sequence[Any], options: dict[str, Any]) -> Any:

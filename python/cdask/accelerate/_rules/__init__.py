@@ -19,7 +19,8 @@ UNLISTED = (*ARGUMENTS, "_expr.Projection", "_expr.ArrowStringConversion", "_rep
 
 
 def sources_among(nodes: Sequence[Any]) -> list[Any]:
-    return [node for node in nodes if class_of(node) not in ARGUMENTS and all(class_of(one) in ARGUMENTS for one in node.dependencies())]
+    return [node for node in nodes if class_of(node) not in ARGUMENTS
+            and all(class_of(one) in ARGUMENTS for one in node.dependencies())]
 
 
 def check_sources(nodes: Sequence[Any]) -> None:
@@ -49,6 +50,7 @@ def steps_of(roots: Sequence[Any]) -> list[str]:
 
 def reasons_of(translator: Translator) -> list[str]:
     """Of the first steps that are not native. All after them are Dask's anyway."""
-    failed = {node._name: node for node in translator.nodes if node._name in translator.reasons and class_of(node) not in ARGUMENTS}
+    failed = {node._name: node
+              for node in translator.nodes if node._name in translator.reasons and class_of(node) not in ARGUMENTS}
     return [f"{name_of(node)}: {translator.reasons[name] or 'it has a delayed argument'}" for name, node in failed.items()
             if not any(one._name in failed for one in node.dependencies())]

@@ -26,7 +26,8 @@ def with_floats(translator: Translator, made: Native, labels: list[Any]) -> Nati
     for column in columns_of(made.lazy[labels] if is_frame else made.lazy) if not made.is_single else ():
         need(not translator.occurs(column.astype("float64").abs() >= 2**53), "Dask rounds large integers only in some partitions")
     dtypes = dict.fromkeys(labels, "float64") if is_frame else "float64"
-    return dataclasses.replace(made, lazy=made.lazy.astype(dtypes), meta=made.meta.astype(dtypes), has_mixed_dtypes=not made.is_single)
+    return dataclasses.replace(made, lazy=made.lazy.astype(dtypes), meta=made.meta.astype(dtypes),
+                               has_mixed_dtypes=not made.is_single)
 
 
 def cast(translator: Translator, rows: Native, column: Any, dtype: Any) -> Any:
@@ -56,7 +57,7 @@ def astype(translator: Translator, node: Any) -> Native:
     meta, lazy = translator.meta(), rows.lazy.copy()
     need(meta.index.dtype == rows.meta.index.dtype, "it changes the index")
     for column, before, after in zip(columns_of(rows.lazy), dtypes_of(rows.meta), dtypes_of(meta), strict=True):
-        if before != after or after == object or after == "category" and not before.categories.equals(after.categories):
+        if before != after or after == "object" or after == "category" and not before.categories.equals(after.categories):
             if lazy.ndim == 1:
                 lazy = cast(translator, rows, column, after)
             else:

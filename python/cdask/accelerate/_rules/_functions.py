@@ -85,4 +85,5 @@ def map_values(translator: Translator, node: Any) -> Native:
     if not cannot_be_missing(dtype):
         return result_of(rows, values, dtype)
     has_gaps = translator.occurs(values.isna())
-    return with_floats(translator, result_of(rows, values if has_gaps else values.fillna(0).astype(dtype), dtype), [rows.meta.name] * has_gaps)
+    return with_floats(translator, result_of(rows, values if has_gaps else values.fillna(0).astype(dtype), dtype),
+                       [rows.meta.name] * has_gaps)

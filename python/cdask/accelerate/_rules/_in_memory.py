@@ -42,7 +42,8 @@ def of_parts(parts: Sequence[Any]) -> Native:
     for part in parts:
         need(part.ndim == first.ndim and dtypes_of(part) == dtypes_of(first) and part.index.dtype == first.index.dtype
              and part.index.names == first.index.names
-             and (part.name == first.name if part.ndim == 1 else part.columns.equals(first.columns)), "its partitions differ in dtype")
+             and (part.name == first.name if part.ndim == 1 else part.columns.equals(first.columns)),
+             "its partitions differ in dtype")
     return of_calls([delayed(functools.partial(pruned, part))() for part in parts], first.iloc[:0])
 
 

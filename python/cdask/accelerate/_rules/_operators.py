@@ -80,7 +80,8 @@ def unary(translator: Translator, node: Any) -> Native:
 
 @rule("_expr", "UFuncElemwise")
 def ufunc(translator: Translator, node: Any) -> Native:
-    need(isinstance(node.func, np.ufunc) and node.func in UFUNCS and len(node.args) == 1 and not node.kwargs, "this NumPy function")
+    need(isinstance(node.func, np.ufunc) and node.func in UFUNCS and len(node.args) == 1 and not node.kwargs,
+         "this NumPy function")
     rows = translator.rows(node.args[0], "if")
     return rows.with_columns(node.func(rows.lazy), meta=node.func(rows.meta))
 
@@ -155,7 +156,8 @@ def where(translator: Translator, node: Any) -> Native:
         need(not translator.has_nulls(condition), "its condition has missing values")
         condition = condition.astype(bool)
     if not (isinstance(node.other, float) and np.isnan(node.other)):
-        return rows.with_columns(node.operation(rows.lazy, condition, fitting(translator, rows, rows.lazy, node.other)), meta=rows.meta)
+        return rows.with_columns(node.operation(rows.lazy, condition, fitting(translator, rows, rows.lazy, node.other)),
+                                 meta=rows.meta)
     need(not cannot_be_missing(rows.meta.dtype), "the values decide its dtype")
     return rows.with_columns(node.operation(rows.lazy, condition), meta=rows.meta)
 

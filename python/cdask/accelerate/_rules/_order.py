@@ -1,4 +1,4 @@
-"""Gives groups and distinct rows Dask's order. It promises none, but repeats it, and programs pair the results of two computations."""
+"""Gives groups and distinct rows Dask's order. It promises none, but repeats it, and programs pair results by position."""
 from __future__ import annotations
 
 import itertools
@@ -30,7 +30,8 @@ def with_partition_numbers(bounds: tuple[int, ...], lazies: list[Any]) -> list[A
     rows = beside(lazies)
     parts = [rows.partitions[start:end].assign(number=i) for i, (start, end) in enumerate(itertools.pairwise(bounds))]
     columns = iter(columns_of(rows := dd.concat(parts)))
-    return [*(like(lazy, [next(columns) for _ in lazy._names()]) if lazy._names() else rows[[]] for lazy in lazies), next(columns)]
+    return [*(like(lazy, [next(columns) for _ in lazy._names()]) if lazy._names() else rows[[]] for lazy in lazies),
+            next(columns)]
 
 
 def shuffle_of(node: Any) -> Any:

@@ -24,7 +24,7 @@ def read_parquet(translator: Translator, node: Any) -> Native:
     check_source(meta)
     need(node.engine.__module__ == "dask.dataframe.io.parquet.arrow", "the option engine")
     need_defaults(node.kwargs, dtype_backend=None)
-    need(not node._plan["empty"] and not node.aggregate_files, "it has no rows, or aggregates files")
+    need(all(isinstance(part, dict) for part in node._plan["parts"]), "it has no rows, or aggregates files")
     groups = [filters] if filters and isinstance(filters[0][0], str) else filters or ()
     need(all(how in PLAIN_FILTERS for group in groups for _, how, _ in group), "such filters keep missing values in Dask")
     pieces = [node._plan["parts"][i]["piece"] for i in node._partitions]
@@ -37,15 +37,16 @@ def read_parquet(translator: Translator, node: Any) -> Native:
     dtypes = dict(zip(lazy._names(), dtypes_of(meta), strict=True))
     if keys := {label: dtype for label, dtype in dtypes.items() if isinstance(dtype, pd.CategoricalDtype)}:
         lazy = lazy.astype(keys if lazy.ndim == 2 else meta.dtype)
-    # Dask's optimizer merges the partitions of several files.
     bounds = (0, *itertools.accumulate(len(piece[1] or [None]) for piece in pieces))
-    has_partitions = lazy.npartitions == bounds[-1] and (has_whole_files or not filters) and (translator.is_optimized or len(pieces) == 1)
+    has_partitions = lazy.npartitions == bounds[-1] and (has_whole_files or not filters)
+    has_partitions &= translator.is_optimized or len(pieces) == 1  # Dask's optimizer merges files
     has_index = (any(name in info["schema"].names for name in info["index"] or ())  # else pyarrow numbers the rows that it reads
                  or has_whole_files and not filters and node.operand("index") is None and not info["partitions"])
     made = Native(lazy, bounds if has_partitions else None, Index.SAME if has_index else Index.OTHER, meta=meta)
     need(lazy.index.name == meta.index.name, "cdask would give another index")
     exact = [label for label, dtype in dtypes.items() if cannot_be_missing(dtype)]
-    return with_floats(translator, made, [label for label in exact if translator.has_nulls(lazy[label] if lazy.ndim == 2 else lazy)])
+    return with_floats(translator, made,
+                       [label for label in exact if translator.has_nulls(lazy[label] if lazy.ndim == 2 else lazy)])
 
 
 @rule("io.io", "FusedIO", pays=True)

@@ -51,6 +51,7 @@ def query(translator: Translator, node: Any) -> Native:
 @rule("_expr", "DropnaSeries DropnaFrame")
 def dropna(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
+    need(rows.ndim == 1 or node.thresh is not None and node.how is not None, "pandas does not take None for its defaults")
     return rows.with_rows(rows.lazy.dropna(**options_of(node, "how", "subset", "thresh")))
 
 
@@ -79,7 +80,8 @@ def sort_values(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need_defaults(options_of(node, "sort_function", "sort_function_kwargs"))
     check_keys(rows, keys := listed(node.by))
-    lazy = rows.lazy.sort_values(keys, ascending=node.ascending, na_position=node.na_position, ignore_index=bool(node.ignore_index))
+    lazy = rows.lazy.sort_values(keys, ascending=node.ascending, na_position=node.na_position,
+                                 ignore_index=bool(node.ignore_index))
     made = rows.with_rows(lazy, bounds=single(lazy, rows.is_single), order=order_of_sort(translator, node, keys),
                           has_open_numbers=False)
     return made.with_columns(lazy, index=numbering(translator, made)) if node.ignore_index else made
@@ -161,7 +163,8 @@ def concat(translator: Translator, node: Any) -> Native:
     parts = [translator.rows(one) for one in node._frames]
     need(node.axis == 0 and not node.interleave_partitions, "it aligns its inputs")
     need_defaults(node.operand("_kwargs"))
-    shapes = [(one.lazy._names(), dtypes_of(one.meta), one.meta.ndim, one.meta.index.dtype, one.meta.index.names) for one in parts]
+    shapes = [(one.lazy._names(), dtypes_of(one.meta), one.meta.ndim, one.meta.index.dtype, one.meta.index.names)
+              for one in parts]
     need(all(shape == shapes[0] for shape in shapes), "its inputs have different columns or dtypes")
     lazy, bounds = dd.concat([one.lazy for one in parts]), [0]
     for one in parts:

@@ -6,7 +6,6 @@ import itertools
 from collections.abc import Sequence
 from typing import Any
 
-import numpy as np
 import pandas as pd
 from dask.dataframe.io import csv, json
 
@@ -79,9 +78,11 @@ def read_csv(translator: Translator, node: Any) -> Native:
     call, meta = node.func.keywords, node._meta
     given, sample = call["kwargs"], call["head"]
     need(call["reader"] in SEPARATORS and not call["colname"], "read_fwf, or the option include_path_column")
-    need_defaults({name: value for name, value in given.items() if name not in TYPING and (name not in PASSED or callable(value))},
+    need_defaults({name: value for name,
+                   value in given.items() if name not in TYPING and (name not in PASSED or callable(value))},
                   engine="c", on_bad_lines="error", index_col=False)
-    need(isinstance(sample.index, pd.RangeIndex) and sample.index.equals(pd.RangeIndex(len(sample))), "its rows have more fields than its header")
+    need(isinstance(sample.index, pd.RangeIndex) and sample.index.equals(pd.RangeIndex(len(sample))),
+         "its rows have more fields than its header")
     options = {name: value for name, value in given.items() if name in PASSED or name == "index_col"}
     options["sep"] = options.pop("delimiter", None) or options.get("sep", SEPARATORS[call["reader"]])
     need(len(options["sep"] or "") == 1, "the option sep")
@@ -100,7 +101,8 @@ def read_csv(translator: Translator, node: Any) -> Native:
     lazy = dd.read_csv(urls, blocksize=call["blocksize"], compression=opened[0].compression, **options, **storage,
                        dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in sample.columns})
     places = {number: i for i, number in enumerate(itertools.chain(*files))}
-    need(lazy.npartitions == len(places) and list(lazy.columns) == list(sample.columns), "cdask would give other columns or blocks")
+    need(lazy.npartitions == len(places) and list(lazy.columns) == list(sample.columns),
+         "cdask would give other columns or blocks")
     if list(places) != wanted:
         lazy = lazy.partitions[[places[number] for number in wanted]]
 
@@ -108,7 +110,8 @@ def read_csv(translator: Translator, node: Any) -> Native:
         if dtype.kind in "biuf":
             check_cells(translator, lazy[label])
         elif has_unknown_categories(dtype):  # pandas infers the type of each block's categories
-            need(not translator.occurs(lazy[label].str.match(LITERAL, case=False, na=False)), "categories may be numbers or bools")
+            need(not translator.occurs(lazy[label].str.match(LITERAL, case=False, na=False)),
+                 "categories may be numbers or bools")
         elif dtype.kind == "M":
             form = given.get("date_format")
             lazy[label] = parsed_times(translator, lazy[label], form.get(label) if isinstance(form, dict) else form,
@@ -127,7 +130,7 @@ def read_json(translator: Translator, node: Any) -> Native:
     need(not (options() if callable(options) else options), "it has options for pandas")
     columns = translator.columns_used(node)
     meta = node._meta if columns is None else node._meta[columns]
-    check_source(meta)
+    check_source(meta.loc[:, meta.dtypes != "object"])
     urls, storage = located(first.fs, [calls[i].args[0].path for i in node._partitions])
     lazy = dd.read_json(urls, lines=True, compression=first.compression, **storage)
     need(lazy.npartitions == len(urls) and list(lazy.columns) == node.columns, "cdask would give other columns")
@@ -135,4 +138,6 @@ def read_json(translator: Translator, node: Any) -> Native:
         need(dtype.kind != "M" or len(calls) == 1, "pandas infers the unit of times for each file")
         if dtype.kind in "biuf":
             check_cells(translator, lazy[label])
+        elif dtype == "object":  # as strings are before pandas 3
+            need(not translator.occurs(lazy[label].str.match(rf"([\[{{]|{LITERAL})", na=False)), "a column of Python objects")
     return Native(selected(lazy, meta), tuple(range(len(urls) + 1)), meta=meta)
