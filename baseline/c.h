@@ -620,7 +620,8 @@ typedef struct dk_compute_options {
     dk_get get;
     dk_get_options run;
     dk_error *error;
-    uint64_t reserved[16];
+    bool commits_last;
+    uint64_t reserved[15];
 } dk_compute_options;
 dk_status dk_compute(dk_frame frame, const dk_compute_options *options, dk_table **out);
 dk_status dk_compute_many(const dk_frame *frames, size_t nframes, const dk_compute_options *options, dk_table **out);

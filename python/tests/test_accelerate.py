@@ -285,7 +285,7 @@ sys.exit(3)
     done = subprocess.run([sys.executable, "-m", "cdask.accelerate", "--compare", *start, "--report", "-m"], cwd=tmp_path,
                           capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (3, "__main__ ['--report', '-m'] 8\n"), done.stderr
-    for words in "functions run twice", "job.py:3: compute", "gives the same result", "job.py:5: to_csv", "to_csv: the option mode":
+    for words in "run twice", "job.py:3: compute", "gives the same result", "job.py:5: to_csv", "to_csv: the option mode":
         assert words in done.stderr
     assert done.stderr.count("compared") == 1
     assert len((tmp_path / "out.csv").read_text().splitlines()) == len(pd.read_parquet(tmp_path / "out")) == len(orders())

@@ -19,7 +19,8 @@ from .._support._requirements import OLDEST, release_of
 from ._declined import Declined, need
 
 NEWEST_DASK = "2026.11"  # that the rules are tested with
-OWN = {dask.local.get_sync: local.get_sync, dask.threaded.get: local.get_threads, dask.multiprocessing.get: local.get_processes}
+OWN: dict[Any, Any] = {dask.local.get_sync: local.get_sync, dask.threaded.get: local.get_threads,
+                       dask.multiprocessing.get: local.get_processes}
 # Of Dask's local schedulers, which cdask's would ignore.
 SETTINGS = ("pool", "cache", "rerun_exceptions_locally", "func_loads", "func_dumps", "multiprocessing.context",
             "multiprocessing.initializer")

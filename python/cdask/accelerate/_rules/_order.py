@@ -54,7 +54,8 @@ def hashed(keys: pd.DataFrame, count: int) -> pd.Series:
 def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[[], list[Any]], **facts: Any) -> Native:
     """`lazy` has the order that Dask gives one partition. Several follow each other by the hash of their keys."""
     if not translator.is_optimized or all(class_of(one) in COUNTS for one in translator.consumers[node._name]):
-        return Native(lazy, None, has_open_numbers=True, **facts | {"order": Order.OTHER})
+        facts["order"] = Order.OTHER
+        return Native(lazy, None, has_open_numbers=True, **facts)
     if node.npartitions == 1 and not getattr(node, "should_shuffle", False):
         return Native(lazy, single(lazy), **facts)
     if (shuffle := shuffle_of(node)) is None:  # its input is divided by these keys already

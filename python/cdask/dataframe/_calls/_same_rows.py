@@ -43,7 +43,7 @@ def is_beside(rows: Any, other: Any) -> bool:
     return not have_other_rows(rows, other)
 
 
-def columns_of(lazy: Collection) -> list[Collection]:
+def columns_of(lazy: Collection) -> list[Any]:
     return [lazy[name] for name in lazy._names()] if isinstance(lazy, (FrameBase, RowBase)) else [lazy]
 
 

@@ -38,8 +38,8 @@ def is_array(thing: Any) -> bool:
     return bool(getattr(thing, "ndim", 0)) and hasattr(thing, "shape") and hasattr(thing, "dtype") and not is_of_pandas
 
 
-def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = (), bounds: Sequence[int] | None = None) -> tuple[Any,
-                                                                                                                         str]:
+def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = (),
+              bounds: Sequence[int] | None = None) -> tuple[Any, str]:
     """A graph of Dask's with what `function` makes of each partition, under the keys (name, number, *tail); and that name.
     With `bounds`, it gets the partitions from each bound to the next as one."""
     from dask.base import tokenize
