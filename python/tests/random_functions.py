@@ -1,5 +1,6 @@
 """Seeded random functions of values and rows, with awkward values for them."""
 import datetime
+import json
 import math
 import random
 import re
@@ -16,7 +17,7 @@ STRINGS = ["", " ", "a", "A", "ab", "a-b", "a-b-c", "-", "--x", " a  b\t", "a\n"
            "2024-03-05 07:08:09", None]
 TIMES = ["2024-02-29 23:59:59", "2021-01-03", "1969-12-31 12:00:00.25", "2000-01-01 00:00:00.000001", "1900-03-01 05:06:07",
          "2250-12-31", "1700-01-01", None]
-NAMES = {"np": np, "pd": pd, "re": re, "math": math, "datetime": datetime, "LIMIT": 10, "WORDS": ["a", "b", "12"],
+NAMES = {"json": json, "np": np, "pd": pd, "re": re, "math": math, "datetime": datetime, "LIMIT": 10, "WORDS": ["a", "b", "12"],
          "CODES": {"a": 1, "ab": 2, "": 3, "12": -4}, "LABELS": {0: "zero", 1: "one", 2.5: "odd", -1: None},
          "DIGITS": re.compile(r"(\d+)(x)?"), "START": pd.Timestamp("2020-06-01 12:00")}
 
@@ -64,6 +65,39 @@ BODIES = ["return {r}", "return {r}", "return {r} if {b} else {r}", "return {r} 
           "n, y = 0, {s}\n for word in WORDS:\n  if word in y:\n   n += 1\n  elif n > 1:\n   break\n return n",
           "y = {s}\n for word, code in CODES.items():\n  if y.startswith(word) and {b}:\n   return code\n return -1",
           "m = DIGITS.match({s})\n return m.group(2) if m else 'none'", "return twice({n}, k={i})"]
+# The same with lists of integers, floats and strings (I, F, S), a struct (d) and a JSON document (j).
+NESTED_FORMS = {
+    "i": ["len({I})", "len({S})", "{I}[0]", "{I}[-2]", "sum({I})", "min({I})", "max({I}, default={i})", "len(set({F}))",
+          "list({S}).count({s})", "sum(v > {n} for v in {F})", "sum(1 for v in {S} if v)", "len({{v % 3 for v in {I} }})",
+          "sum([{i}, {b}])", "{d}['n']", "{d}.get('absent', 4)", "len({d}['tags'])", "{d}['parts'][-1]['k']", "({i} + {i})",
+          "json.loads({j})['n']", "json.loads({j}).get('n', 0)", "len(json.loads({j})['a'])", "json.loads({j})[-1]",
+          "int(json.loads({j})['a'])"],
+    "f": ["sum({F})", "min({F})", "max({F})", "{F}[1]", "(sum({I}) / len({I}))", "{d}['x']", "({f} * {n})",
+          "float(json.loads({j})['x'])", "(json.loads({j})['a'] / 2)"],
+    "s": ["{S}[0]", "{S}[-1]", "min({S})", "max({S}, default='')", "'-'.join({S})", "' '.join(map(str, {F}))", "str({n})",
+          "','.join(str(v) for v in {I})", "{d}.get('s')", "{d}['tags'][0]", "json.loads({j})['s']", "{s}.upper()",
+          "str(json.loads({j})['a'])", "json.loads({j}).get('o', {{}}).get('s', '')", "str(json.loads({j})['a'][0])"],
+    "b": ["({n} in {I})", "({n} in {F})", "('a' in {S})", "({s} in set({S}))", "bool(list({I}))", "any({F})", "all({S})",
+          "any(v.startswith('a') for v in {S})", "all(v < {n} for v in {I})", "any(w in {s} for w in WORDS)", "({I} is None)",
+          "isinstance({S}, list)", "bool({d})", "('n' in {d})", "('a' in json.loads({j}))", "bool(json.loads({j}).get('a'))",
+          "isinstance(json.loads({j})['a'], (int, dict))", "(json.loads({j}).get('a') is None)", "({n} < {n})"],
+    "I": ["{I}[1:]", "{I}[-3::2]", "sorted({I})", "sorted(set({I}), reverse=True)", "[v * {i} for v in {I}]",
+          "[len(v) for v in {S}]", "[100 // v for v in {I} if v % 2 or {b}]", "list(map(int, {S}))",
+          "[CODES.get(v, 0) for v in {S}]", "[twice(v) for v in {I}]"],
+    "F": ["{F}[:3]", "sorted({F})", "sorted({F}, reverse=True)", "sorted({{v for v in {F} if v == v}})",
+          "[v for v in {F} if v > {n}]",
+          "[v / {n} for v in {I}]", "[round(x * 1.1, ndigits=2) for x in {F}]", "[v if v > 0 else 0.0 for v in {F}]"],
+    "S": ["{S}[:-1]", "sorted({S})", "sorted(set({S}))", "list({S})", "{s}.split()", "{s}.rsplit('-', 1)", "({S} or [])",
+          "[v.strip().lower() for v in {S}]", "[v for v in {S} if v not in WORDS]", "[v + {s} for v in {S} if len(v) > 1]",
+          "[re.sub('[ab]', '', v) for v in {S}]", "[v[0] for v in {S}]"],
+    "d": [], "j": []}
+CONSTANTS |= {"I": ["[3, 1]"], "F": ["[0.5]"], "S": ["WORDS"], "d": ["{{'n': 1}}"], "j": ["'[1]'"]}
+JSON_VALUES = ["0", "-0", "-0.0", "1E2", "1e-400", "1e999", "9223372036854775807", "9223372036854775808", "NaN", "-Infinity",
+               "true", "false", "null", '""', '"12"', r'"\u00e9\n\"\\"', r'"\ud83d\ude00"', r'"a\u0000"', '"é]"', "[]", "[ 1 , [2] ]",
+               "{ }", '{"a":"}"}', "01", "1.", ".5", "1e", "1e+", "+1", "-", "-NaN", "nul", "True", r'"\x"', '"\t"', "[1,]", "[1}",
+               "'a'", "1 2", '1, "a": 2', r'1, "\u0061": 3', "1,", "1_0", "1" * 700 + ".5"]
+DOCUMENTS = ["", " ", "{}", "[]", " [1, 2]\n", "3", '"a"', "null", '{"n": 1} x', '\ufeff{"n": 1}', '{"n": 1', "{1: 2}", None,
+             *(f'{{"n": 2, "a":{value}}}' for value in JSON_VALUES)]
 HELPER = "def twice(v, k=2):\n return v * k if v > 0 else -v\n"
 
 
@@ -83,20 +117,39 @@ def columns(seed, count=120):
                             format="ISO8601")})
 
 
+def nested_columns(seed, count=120):
+    """The values of a column of each type of NESTED_FORMS."""
+    rng = random.Random(seed)
+    flat = {label: [None if pd.isna(one) else one for one in column.tolist()] for label, column in columns(seed, count).items()}
+
+    def some(label):
+        return rng.choices(rng.sample(flat[label], 9), k=rng.choice([0, 1, 2, 3, 3, 5, 30]))
+
+    def record():
+        return {name: rng.choice([None, *rng.sample(flat[label], 9)]) for name, label in zip("nxs", "ifs", strict=True)}
+
+    made = {label.upper(): [None, *(some(label) for _ in range(count - 1))] for label in "ifs"}
+    made["F"][1:4] = [0.0, -0.0, 1.0], [-0.0, 0.0] * 9, [1e16, 1.0, -1e16, 0.1]
+    made["d"] = [None, *(record() | {"tags": some("s"), "parts": [{"k": k} for k in some("i")]} for _ in range(count - 1))]
+    made["j"] = DOCUMENTS + [json.dumps(record() | {"o": record(), "a": rng.choice([1, 2.5, "xy", [4, 5]])})
+                             for _ in range(count - len(DOCUMENTS))]
+    return made | {label: flat[label] for label in "ifs"}
+
+
 class Writer:
     """`inputs` has an expression for some of the types."""
 
-    def __init__(self, rng, inputs):
-        self.rng, self.inputs = rng, inputs
+    def __init__(self, rng, inputs, forms=FORMS):
+        self.rng, self.inputs, self.forms = rng, inputs, forms
 
     def expression(self, kind, depth):
         rng = self.rng
         kind = rng.choice("if") if kind == "n" else kind
-        if kind in self.inputs and (depth <= 0 or rng.random() < 0.35):
+        if kind in self.inputs and (depth <= 0 or not self.forms[kind] or rng.random() < 0.35):
             return self.inputs[kind] if rng.random() < 0.85 else f"({rng.choice(CONSTANTS[kind])})"
         if depth > 0 and rng.random() < 0.08:
             return self.filled(f"({{{kind}}} if {{b}} else {{{kind}}})", depth - 1)
-        forms = FORMS[kind]
+        forms = self.forms[kind]
         if depth <= 0:
             near = {*self.inputs, *("n" if {"i", "f"} & set(self.inputs) else "")}
             forms = [form for form in forms if near & set(re.findall(r"\{(\w)\}", form))]
@@ -105,13 +158,26 @@ class Writer:
         return self.filled(rng.choice(forms), depth - 1)
 
     def filled(self, form, depth):
-        return re.sub(r"(?<!\{)\{([ifsbtn])\}", lambda found: self.expression(found[1], depth), form)
+        return re.sub(r"(?<!\{)\{([ifsbtnIFSdj])\}", lambda found: self.expression(found[1], depth), form)
 
     def source(self):
         rng = self.rng
         body = rng.choice(BODIES).replace("{r}", f"{{{rng.choice('iiffssbbt')}}}").replace("{any}", f"{{{rng.choice('ifs')}}}")
         body = self.filled(body.replace("{input}", rng.choice(list(self.inputs.values()))), rng.randint(1, 2))
         return f"def function(x):\n {body.replace('{{', '{').replace('}}', '}')}\n"
+
+
+def nested_function(seed):
+    """The source of a function of the rows of nested_columns(), and the function. The seeds take the forms in turn."""
+    rng, forms = random.Random(seed), [(kind, form) for kind, listed in NESTED_FORMS.items() for form in listed]
+    kind, form = forms[seed % len(forms)]
+    body = rng.choice(["return {r}", "y = {r}\n return y", f"return {{r}} if {{b}} else {{{kind}}}", "if {b}:\n  return {r}",
+                       "try:\n  return {r}\n except (json.JSONDecodeError, LookupError, TypeError):\n  return None"])
+    writer = Writer(rng, {one: f"x['{one}']" for one in "IFSdjifs"}, NESTED_FORMS)
+    body = writer.filled(body.replace("{r}", form), rng.randint(0, 1)).replace("{{", "{").replace("}}", "}")
+    source, names = f"def function(x):\n {body}\n", {**NAMES, "__name__": "random_functions"}
+    exec(HELPER + source, names)
+    return source, names["function"]
 
 
 def random_function(seed):

@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "base/error.h"
+#include "base/json_line.h"
 #include "column/kernels/sort/row_key.h"
-#include "io/json/line.h"
 
 #define GENERATED "__index_level_"
 

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "column/functions/rules.h"
 #include "column/kernels/strings/words.h"
+#include "column/nested/values.h"
 
 #define BLOCK        1024
 #define BRANCHES_MAX (FUNCTION_INPUTS_MAX / 2 + 1)
@@ -13,7 +14,7 @@
 static dk_status check_value(const struct function_use *use, dk_type type, dk_error *err)
 {
     size_t nbytes = type_nbytes(type);
-    if (type == DK_TEXT || nbytes == sizeof(int64_t) || type == DK_BOOL)
+    if (type == DK_TEXT || type == CONTAINER_TYPE || nbytes == sizeof(int64_t) || type == DK_BOOL)
         return DK_OK;
     return error_set(err, DK_ETYPE, "%s needs values of 64 bits, bools or strings, not %s",
                      use->function->name, dk_type_name(type));
@@ -114,6 +115,33 @@ static inline void copy_values(const struct branches *branches, const uint8_t *c
             vec_set_null(out, start + i);
 }
 
+/* Lists and structs are taken from the concatenation of all branches. */
+static dk_status take_containers(const struct view *const *inputs, const struct branches *branches,
+                                 int64_t nrows, struct vec *out)
+{
+    int64_t firsts[BRANCHES_MAX] = {0};
+    struct vec all, rows;
+    vec_init(&all, out->memory, out->type);
+    vec_init(&rows, out->memory, DK_INT64);
+    dk_status status = vec_reset(&rows, nrows);
+    for (int32_t k = 0; status == DK_OK && k <= branches->last && branches->values[k]; k++) {
+        firsts[k] = all.nrows;
+        status = vec_append_view(&all, branches->values[k]);
+    }
+    for (int64_t row = 0; status == DK_OK && row < nrows; row++) {
+        uint8_t k = 0;
+        choose_branches(inputs, branches->last, row, 1, &k);
+        ((int64_t *)rows.data)[row] =
+            branches->values[k] ? firsts[k] + row * branches->steps[k] : -1;
+    }
+    struct view values = vec_view(&all);
+    if (status == DK_OK)
+        status = vec_take(out, &values, rows.data, nrows);
+    vec_deinit(&rows);
+    vec_deinit(&all);
+    return status;
+}
+
 dk_status case_apply(const struct view *const *inputs, int32_t ninputs, struct vec *out,
                      dk_error *err)
 {
@@ -123,6 +151,12 @@ dk_status case_apply(const struct view *const *inputs, int32_t ninputs, struct v
     for (int32_t i = 0; i < ninputs; i++)
         nrows = inputs[i]->nrows == 1 ? nrows : inputs[i]->nrows;
     find_branches(inputs, ninputs, &branches);
+    if (out->type == CONTAINER_TYPE) {
+        dk_status taken = take_containers(inputs, &branches, nrows, out);
+        return taken == DK_OK       ? DK_OK
+               : taken == DK_ENOMEM ? error_nomem(err)
+                                    : nested_refuse_rows(err);
+    }
     dk_status status = vec_reset(out, nrows);
     for (int64_t start = 0; status == DK_OK && start < nrows; start += BLOCK) {
         int64_t count = nrows - start < BLOCK ? nrows - start : BLOCK;
@@ -192,6 +226,7 @@ const struct column_function case_functions[] = {
      .parameters = "value ...",
      .least = 2,
      .most = FUNCTION_INPUTS_MAX,
+     .takes_containers = true,
      .rule = case_rule,
      .kernel = case_kernel},
     {.name = "call_where",
@@ -201,6 +236,7 @@ const struct column_function case_functions[] = {
      .parameters = "mask function argument column ...",
      .least = WHERE_COLUMNS + 1,
      .most = FUNCTION_INPUTS_MAX,
+     .takes_containers = true,
      .rule = where_rule,
      .kernel = refuse_call,
      .window = show_values},

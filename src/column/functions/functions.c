@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "column/functions/items.h"
 #include "column/functions/nested.h"
 #include "column/functions/text.h"
 #include "column/functions/top_candidates.h"
@@ -15,7 +16,7 @@ static const struct column_function *const tables[] = {
     conversion_functions,     pattern_functions,    membership_functions, replacement_functions,
     logical_functions,        nested_functions,     letter_functions,     split_functions,
     edit_functions,           time_text_functions,  checked_functions,    case_functions,
-    top_candidates_functions, category_functions,
+    top_candidates_functions, category_functions,   item_functions,       json_functions,
 };
 #define NTABLES (sizeof(tables) / sizeof(tables[0]))
 

@@ -5,5 +5,6 @@
 #include "column/functions/functions.h"
 
 extern const struct column_function nested_functions[];
+extern const struct column_function json_functions[];
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "column/nested/convert.h"
 #include "frame/expr/build.h"
+#include "frame/expr/items.h"
 #include "frame/expr/operate.h"
 
 /* ---- calls of kernels ---- */
@@ -240,7 +241,8 @@ dk_status nested_lower(const struct logical_call *call, const struct col **out)
     *out = NULL;
     if (call->function->gives_string_lists && !type_is_carried(call->inputs[0]->type))
         return lower_split(call, out);
-    if (!type)
+    DK_TRY(items_lower(call, out));
+    if (!type || *out)
         return DK_OK;
     if (asks_for_strings(call))
         return lower_json(call, out);

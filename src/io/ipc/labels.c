@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "base/json_line.h"
 #include "io/pandas_dtype.h"
-#include "io/json/line.h"
 
 /* Without its escapes; NULL for other values. */
 static dk_status keep_text(struct arena *arena, const struct json_value *value, const char **out)

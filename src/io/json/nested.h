@@ -2,9 +2,9 @@
 #ifndef IO_JSON_NESTED_H
 #define IO_JSON_NESTED_H
 
+#include "base/json_line.h"
 #include "column/nested/type.h"
 #include "column/vec.h"
-#include "io/json/line.h"
 
 /* Widens `type`, which begins as zeros, so that it holds the value. Values of different kinds
  * become strings.   Errors: DK_EPARSE (invalid JSON), DK_ENOTSUP (too deep), DK_ENOMEM. */

@@ -3,10 +3,10 @@
 #define IO_JSON_PLAN_H
 
 #include "base/arena.h"
+#include "base/json_line.h"
 #include "io/csv/cells_logical.h"
 #include "io/csv/input.h"
 #include "io/json.h"
-#include "io/json/line.h"
 
 struct json_column {
     const char *name;

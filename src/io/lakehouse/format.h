@@ -6,8 +6,8 @@
 
 #include <cdask/storage.h>
 
+#include "base/json_line.h"
 #include "io/files.h"
-#include "io/json/line.h"
 
 struct lake_file {
     const char *name; /* relative to the table */

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_line.h"
 #include "io/fs/fs.h"
 #include "io/glob.h"
-#include "io/json/line.h"
 #include "io/lakehouse/format.h"
 #include "io/remote/listing.h"
 #include "io/remote/transfers.h"

@@ -1,8 +1,8 @@
 /* The footer entry that records the names and types of the keys. */
+#include "base/json_line.h"
 #include "column/dictionary.h"
 #include "column/kernels/cast/category.h"
 #include "column/nullable.h"
-#include "io/json/line.h"
 #include "io/parquet/hive.h"
 
 #define VERSION "1"

@@ -2,10 +2,10 @@
  * which types Parquet does not have. */
 #include <string.h>
 
+#include "base/json_line.h"
 #include "base/text.h"
 #include "column/kernels/temporal/zone.h"
 #include "io/pandas_dtype.h"
-#include "io/json/line.h"
 #include "io/parquet/elements.h"
 #include "io/ranges.h"
 

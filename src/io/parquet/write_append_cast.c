@@ -2,11 +2,11 @@
 #include <float.h>
 #include <math.h>
 
+#include "base/json_line.h"
 #include "base/utf8.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/values.h"
 #include "column/nested/convert.h"
-#include "io/json/line.h"
 #include "io/parquet/write_append.h"
 
 #define SHOWN_MAX 40 /* bytes of a string in a message */

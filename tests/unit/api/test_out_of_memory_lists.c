@@ -73,6 +73,30 @@ static dk_status split(dk_context *dk, struct trial *trial)
                            "z");
 }
 
+static dk_frame call_two(const char *name, dk_frame first, dk_frame second)
+{
+    return dk_call(name, (dk_frame[]){first, second}, 2);
+}
+
+/* max(sorted({word + suffix for word in words if word != "y"})), with a suffix from JSON. */
+static dk_status comprehension(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(read_lines(dk, &df));
+    dk_frame words = field_of(df, "b"), each = dk_call("nested.each", &words, 1);
+    dk_frame is_there = dk_call("notna", &words, 1);
+    dk_frame suffix = call_two("case", is_there, dk_text(dk, "{\"a\": \"\\u007a\"}"));
+    suffix = call_two("nested.json_member", suffix, dk_text(dk, "a"));
+    suffix = dk_call("nested.json_string", &suffix, 1);
+    dk_frame x = call_two("nested.map", each, call_two("add", each, suffix));
+    dk_frame kept = call_two("nested.map", each, call_two("ne", each, dk_text(dk, "y")));
+    x = call_two("case", is_there, call_two("nested.filter", x, kept));
+    x = dk_call("nested.distinct", &x, 1);
+    x = dk_call("nested.ascending", &x, 1);
+    return compute_checked(dk_call("nested.max", &x, 1), check_first, "xz");
+}
+
 static dk_status through_arrow(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -135,6 +159,7 @@ static const struct scenario scenarios[] = {
     {"exploded", exploded},
     {"collected", collected},
     {"split", split},
+    {"comprehension", comprehension},
     {"through_arrow", through_arrow},
     {"through_parquet", through_parquet},
     {"through_ipc", through_ipc},

@@ -6,10 +6,11 @@ from typing import Any
 
 import numpy as np
 import pandas as pd
+import pyarrow as pa
 
 from ... import _abi, _compute, _tasks
 from ..._computing import _collections, _replay
-from ..._conversion import _dtypes
+from ..._conversion import _dtypes, _nested
 from ..._conversion._inference import type_of, types_of
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import with_types
@@ -20,9 +21,9 @@ from .._support._typed import Typed
 from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
 from .._translation._translate import Translation
-from .._translation._values import Untranslatable, as_untranslatable, kind_of
+from .._translation._values import Untranslatable, as_untranslatable, is_missing, is_nan, kind_of
 from ._fitting import Fitted, numpy_dtype
-from ._guesses import Checked, Correction, corrected, family_of_example
+from ._guesses import Checked, Correction, any_objects, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index
 from ._rowwise import made_of_examples
@@ -73,6 +74,51 @@ def on_partition(function: Any) -> _tasks.Call:
     return _tasks.Call(function, (_tasks.Slot(0),), {}, True)
 
 
+def inputs_of(rows: Any) -> list[Any]:
+    return [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
+            for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
+
+
+class AsLists:
+    """Converts Python's results to native lists.   Errors: Misfit, these would not give the same objects back."""
+
+    def __init__(self, function: OfSomeRows, item: type, dtype: Any, key: Any) -> None:
+        self.function, self.item, self.type, self.key = function, item, _nested.arrow_type(dtype), key
+
+    def fits(self, result: Any) -> bool:
+        if type(result) is not list:
+            return is_missing(result)
+        return all(type(one) is self.item or self.item is str and is_nan(one) for one in result)
+
+    def __call__(self, table: pd.DataFrame) -> pd.Series:
+        made = self.function(table)
+        if made.ndim == 1 and all(map(self.fits, made)):
+            with contextlib.suppress(OverflowError, UnicodeError):
+                return pd.Series(pd.arrays.ArrowExtensionArray(pa.array(made.tolist(), self.type, from_pandas=True)))
+        misfit = _replay.Misfit(f"the function returned other values than lists of {self.item.__name__}")
+        misfit.key, misfit.correction = self.key, Correction(any_objects())
+        raise misfit
+
+
+def with_lists(translation: Translation, lists: Any, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
+    """That all results are such lists is a guess, too.   Errors: Untranslatable."""
+    if declared is not None and (declared.ndim != 1 or declared.dtype != object):
+        raise Untranslatable("a result that is a list, which meta does not say")
+    guess = _replay.new_guess(f"lists of {name}", warns=False)
+    if guess is None or guess.correction:
+        raise Untranslatable("results that are not all lists of one class")
+    made, scope = lists.lazy, translation.scope
+    if (doubt := scope.conditions.any(scope.doubts)) is not None:
+        function = AsLists(OfSomeRows(call, rows), lists.item, made.dtype, guess.key)
+        with as_untranslatable():
+            made = called_where(made, scope.mask(doubt), on_partition(function), *inputs_of(rows), guess=guess)
+    translation.keep_copies()
+    note(name, None)
+    tell_of_strings(rows)
+    named = rows if declared is None else declared
+    return made.rename(named.name if named.ndim == 1 else None)
+
+
 def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: Any, guess: Any) -> Any:
     """Errors: Untranslatable."""
     wanted = name_of_type(meta)
@@ -81,9 +127,7 @@ def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: An
         if mask is not None:
             checked = Checked(on_partition(OfSomeRows(call, rows)), guess, meta, {}, False, True)
             whole = _tasks.Call(without_index, (on_partition(checked), wanted == "date", _tasks.Slot(0)), {}, True)
-            columns = [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
-                       for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
-            values = called_where(values, mask, whole, *columns, guess=guess)
+            values = called_where(values, mask, whole, *inputs_of(rows), guess=guess)
         return with_types(values, types_of(meta)).rename(meta.name)
 
 
@@ -108,16 +152,25 @@ def probe_of(translation: Translation, meta: Any, guess: _replay.Guess) -> _repl
     return _replay.Probe(mask, Correction(floats, frozenset([None])), true_counts)
 
 
+def settled_type(translation: Translation, rows: Any) -> str | None:
+    """None: only examples show the type of the results."""
+    are_nested = {_nested.is_kind(kind) for kind in rows._kinds() if is_restored(kind)} == {True}
+    return None if translation.scope.speculative or has_restored_types(rows) and not are_nested else translation.plain_type
+
+
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
     """`call` computes the function for a pandas object with the columns of `rows`. Unless `declared` or the translation
     settles the type of the result, dummy rows do.   Errors: Untranslatable."""
+    if translation.lists:
+        return with_lists(translation, translation.lists, rows, call, name, declared)
     is_declared = declared is not None and not is_open(declared, rows)
     if is_declared:
         name_of_type(declared)
     basis = rows._kinds(), {kind_of(case.thing) for case in translation.value}
-    guess, index = _replay.new_guess(name, warns=True, basis=basis), example_index(rows._frame)
+    warns = declared is None or is_declared or not translation.scope.speculative
+    guess, index = _replay.new_guess(name, warns=warns, basis=basis), example_index(rows._frame)
     if (meta := corrected(guess)) is None:
-        dtype = declared.dtype if is_declared else None if has_restored_types(rows) else translation.plain_type
+        dtype = declared.dtype if is_declared else settled_type(translation, rows)
         meta = made_of_examples(call, rows._example(), [rows]) if dtype is None else example(
             pd.api.types.pandas_dtype(STR if dtype == "str" else dtype), index)
         named = rows if declared is None else declared

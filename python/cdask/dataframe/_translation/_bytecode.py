@@ -4,7 +4,6 @@ The slots that CPython keeps on its stack for `self` or NULL are left out. Whate
 """
 from __future__ import annotations
 
-import dis
 import functools
 import opcode
 import operator
@@ -12,6 +11,8 @@ import sys
 from collections.abc import Callable
 from types import CodeType
 from typing import Any, NamedTuple
+
+from ._comprehensions import Opcode, normalized
 
 VERSION = sys.version_info[:2]
 IS_KNOWN_PYTHON = sys.implementation.name == "cpython" and (3, 10) <= VERSION <= (3, 15)
@@ -25,6 +26,7 @@ class Instruction(NamedTuple):
     attribute name      call (count, names of the last ones)    apply (function, count)               update function
     build (class, count)                    unpack count        pop                 copy depth        swap depth
     jump target         if target           unless target       iterate             next target       return       raise
+    each class, yield, skip: a comprehension                    save name: as local, but it may have no value
     handler: a part of `except` or `finally`                    unknown description
     """
 
@@ -73,7 +75,7 @@ CONVERSIONS = {1: str, 2: repr, 3: ascii}
 Steps = list[tuple[str, Any]]
 POP, NOT, TRUTH = ("pop", None), ("apply", (operator.not_, 1)), ("apply", (operator.truth, 1))
 IS_NONE: Steps = [("const", None), ("apply", (operator.is_, 2))]
-IGNORED = """CACHE COPY_FREE_VARS EXTENDED_ARG KW_NAMES MAKE_CELL NOP NOT_TAKEN POP_BLOCK PRECALL PUSH_NULL RESUME
+IGNORED = """CACHE COPY_FREE_VARS KW_NAMES MAKE_CELL NOP NOT_TAKEN POP_BLOCK PRECALL PUSH_NULL RESUME
     SETUP_FINALLY"""
 HANDLERS = "CHECK_EXC_MATCH DELETE_FAST JUMP_IF_NOT_EXC_MATCH POP_EXCEPT PUSH_EXC_INFO RERAISE"
 FIXED: dict[str, Steps] = {
@@ -86,7 +88,7 @@ FIXED: dict[str, Steps] = {
     "BINARY_SLICE": [("apply", (slice, 2)), ("apply", (operator.getitem, 2))],
     "FORMAT_SIMPLE": [("const", ""), ("apply", (format, 2))], "FORMAT_WITH_SPEC": [("apply", (format, 2))],
     "GET_ITER": [("iterate", None), *[("const", None)] * (LOOP_SLOTS - 1)], "POP_ITER": [POP] * LOOP_SLOTS,
-    "END_FOR": [POP] if VERSION == (3, 12) else []}
+    "YIELD": [("yield", None)], "SKIP": [("skip", None)], "END_FOR": [POP] if VERSION == (3, 12) else []}
 COUNTED: dict[str, Callable] = {"BUILD_STRING": concatenated, "BUILD_SLICE": slice, "BUILD_SET": set_of}
 ADDITIONS: dict[str, tuple[Callable, int]] = {
     "LIST_EXTEND": (extended, 2), "SET_UPDATE": (extended, 2), "DICT_UPDATE": (extended, 2), "LIST_APPEND": (with_item, 2),
@@ -131,7 +133,7 @@ def of_format(flags: int) -> Steps:
     return [*spec, *converted, ("apply", (format, 2))]
 
 
-def of_values(one: dis.Instruction, code: CodeType) -> Steps | None:
+def of_values(one: Opcode, code: CodeType) -> Steps | None:
     name, arg, value = one.opname, one.arg or 0, one.argval
     if name in ("LOAD_CONST", "LOAD_SMALL_INT", "RETURN_CONST"):
         return [("const", value), ("return", None)] if name == "RETURN_CONST" else [("const", value)]
@@ -145,6 +147,7 @@ def of_values(one: dis.Instruction, code: CodeType) -> Steps | None:
     others: dict[str, Steps] = {
         "LOAD_GLOBAL": [("global", value)], "LOAD_ATTR": [("attribute", value)], "LOAD_METHOD": [("attribute", value)],
         "IMPORT_NAME": [POP, POP, ("import", value)], "IMPORT_FROM": [("copy", 1), ("attribute", value)],
+        "EACH": [("each", value)], "SAVE": [("save", value)],
         "COPY": [("copy", arg)], "SWAP": [("swap", arg)], "UNPACK_SEQUENCE": [("unpack", arg)], "FOR_ITER": [("next", value)],
         "BUILD_TUPLE": [("build", (tuple, arg))], "BUILD_LIST": [("build", (list, arg))],
         "BUILD_MAP": [("apply", (dict_of, 2 * arg))], "BUILD_CONST_KEY_MAP": [("apply", (dict_with_keys, arg + 1))],
@@ -152,7 +155,7 @@ def of_values(one: dis.Instruction, code: CodeType) -> Steps | None:
     return others.get(name)
 
 
-def steps_of(one: dis.Instruction, code: CodeType) -> Steps | None:
+def steps_of(one: Opcode, code: CodeType) -> Steps | None:
     name, arg = one.opname, one.arg or 0
     kind, _, rest = name.partition("_")
     if name in FIXED:
@@ -175,11 +178,10 @@ def instructions_of(code: CodeType, first_line: int = 0) -> tuple[Instruction, .
     """`first_line` only tells equal code in different places apart."""
     made: list[Instruction] = []
     positions, names, line = {}, (), code.co_firstlineno
-    lines = dict(dis.findlinestarts(code))
-    for one in dis.get_instructions(code):
-        positions[one.offset], line = len(made), lines.get(one.offset) or line
+    for one in normalized(code):
+        positions[one.label], line = len(made), one.line or line
         if one.opname == "KW_NAMES":
-            names = code.co_consts[one.arg or 0]
+            names = one.argval
         if one.opname in ("CALL_KW", "CALL_FUNCTION_KW"):
             names = made.pop().arg
         if one.opname in ("CALL", "CALL_KW", "CALL_FUNCTION", "CALL_FUNCTION_KW", "CALL_METHOD"):

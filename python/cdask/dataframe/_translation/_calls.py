@@ -19,7 +19,6 @@ from ._values import (
     Symbol,
     Untranslatable,
     Value,
-    is_missing,
     is_nan,
     noun_of,
     restricted,
@@ -80,6 +79,7 @@ def apply_to_things(scope: Scope, function: Any, args: Sequence[Any], kwargs: di
     things = [*owner, *args, *kwargs.values()]
     if function is not operator.is_ and not any(isinstance(one, Symbol) for one in (function, *things)):
         return folded(scope, function, things, args, kwargs)
+    path = scope.where
     try:
         found = rule_for(key, [*owner, *args])
         if found is not None:
@@ -89,10 +89,8 @@ def apply_to_things(scope: Scope, function: Any, args: Sequence[Any], kwargs: di
         problem = Untranslatable(f"{describe(key, things)}: {refusal}")
     except (TypeError, ValueError, OverflowError, NotImplementedError):  # other arguments, or a limit of the library
         problem = Untranslatable(f"{describe(key, things)} with these arguments")
-    if not scope.where or not any(map(is_missing, things)):
-        raise problem
-    scope.doubt()  # mostly an exception, which missing values need not ever raise
-    return Value()
+    scope.where = path
+    return scope.give_up(problem, things)
 
 
 def each_case(scope: Scope, values: Sequence[Value], compute: Callable[..., Any]) -> Value:
@@ -135,7 +133,7 @@ def attribute(scope: Scope, value: Value, name: str) -> Value:
         if (found := rule_for(".", [thing])) and (field := found(scope, thing, name)) is not None:
             return field
         if name not in RULES or isinstance(thing, Column) and not hasattr(thing.kind, name):
-            raise Untranslatable(f"the attribute {name} of {noun_of(thing)}")
+            return scope.give_up(Untranslatable(f"the attribute {name} of {noun_of(thing)}"))
         return Method(thing, name)
     return each_case(scope, prepared(scope, [value]), compute)
 

@@ -28,6 +28,8 @@ from ._values import (
     Value,
     constant,
     is_missing,
+    kind_of,
+    named_rules,
     restricted,
     rule,
     stored,
@@ -85,16 +87,29 @@ def among_items(scope: Scope, needle: Any, items: Items) -> Any:
 
 
 def extreme(test: Any, scope: Scope, first: Any, *others: Any) -> Any:
-    if not others and not isinstance(first, Items):
-        raise Untranslatable("anything but a list or tuple")
     made, *rest = map(value_of, (first, *others)) if others else first.values
     for value in rest:
         made = choose(scope, apply(scope, test, value, made), value, made)
     return made
 
 
-rule(min, None)(functools.partial(extreme, operator.lt))
-rule(max, None)(functools.partial(extreme, operator.gt))
+def quantified(is_any: bool, scope: Scope, items: Items) -> Any:
+    made = value_of(not is_any)
+    for value in items.values:
+        made = apply(scope, operator.or_ if is_any else operator.and_, made, apply(scope, bool, value))
+    return made
+
+
+named_rules({min: operator.lt, max: operator.gt}, extreme, Items)
+named_rules({min: operator.lt, max: operator.gt}, extreme, None, None)
+named_rules({any: True, all: False}, quantified, Items)
+
+
+@rule(sum, Items)
+def total(scope: Scope, items: Items) -> Any:
+    if any(kind_of(case.thing) is float for value in items.values for case in value):
+        raise Untranslatable("Python's floats, whose sum depends on its version")
+    return functools.reduce(functools.partial(apply, scope, operator.add), items.values, value_of(0))
 
 
 def keys_like(needle: Column, keys: Iterable[Any]) -> dict[Any, Any]:

@@ -6,17 +6,28 @@ import functools
 import inspect
 import sys
 import types
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from ._bytecode import LOOP_SLOTS, VERSION, Instruction, instructions_of
-from ._calls import CASES_MAX, CONTAINERS, apply, attribute, each_case, truths
+from ._calls import CASES_MAX, CONTAINERS, apply, attribute, each_case, key_of, truths
 from ._conditions import Condition
 from ._containers import Items, unpacked
+from ._lists import ORDERED, SKIPPED, mapped
 from ._snapshot import is_exception, is_users, variable
-from ._values import Scope, Symbol, Untranslatable, Value, restricted, value_of, within
+from ._values import Scope, Symbol, Untranslatable, Value, is_missing, noun_of, restricted, value_of, within
 
 STEPS_MAX = 4000  # instructions, with those of every turn of a loop
+CONSUMERS = (all, any, list, max, min, set, sorted, sum, "join")  # which treat a generator as they treat its list
+UNBOUND = value_of(Symbol())  # what "save" gives for a variable without a value
+
+
+@dataclasses.dataclass(eq=False)
+class Generator(Symbol):
+    """Its items are computed at once, so it must be the only argument of one of the CONSUMERS."""
+
+    noun = "a generator"
+    items: Value
 
 
 @dataclasses.dataclass(frozen=True, eq=False)
@@ -59,6 +70,14 @@ class Interpreter:
 
     def call(self, function: Value, args: Sequence[Value], kwargs: dict[str, Value]) -> Value:
         def compute(thing: Any) -> Any:
+            if generators := [one for value in (*args, *kwargs.values()) for _, one in value if isinstance(one, Generator)]:
+                if len(args) != 1 or kwargs or key_of(thing)[0] not in CONSUMERS:
+                    raise Untranslatable("a generator that is not consumed at once")
+                return apply(self.scope, thing, generators[0].items)
+            if thing is map:
+                if len(args) != 2 or kwargs:
+                    raise Untranslatable("map() with these arguments")
+                return self.comprehension(types.GeneratorType, args[1], lambda item: self.call(args[0], [item], {}))
             if is_users(thing):
                 return self.run(thing, args, kwargs)
             if type(thing) is functools.partial:
@@ -76,21 +95,53 @@ class Interpreter:
         except TypeError as problem:
             raise Untranslatable(f"a call that fails: {problem}") from None
         bound.apply_defaults()
-        code, path = function.__code__, self.scope.where
+        variables = {name: value_of(one) for name, one in bound.arguments.items()}
+        return self.run_from(function, State(0, self.scope.where, [], variables))
+
+    def run_from(self, function: Any, first: State) -> Value:
+        """Up to the end of the function, or of the body of a comprehension."""
+        code, path = function.__code__, first.path
         instructions = instructions_of(code, code.co_firstlineno)
-        first = State(0, path, [], {name: value_of(one) for name, one in bound.arguments.items()})
         waiting, results = {first.order: first}, []
         while waiting:
             state = waiting.pop(min(waiting))
             one, self.scope.where = instructions[state.position], state.path
             self.visited.add((code, state.position))
-            if one.op == "return":
-                results += within(state.path, state.stack[-1])
+            is_generator = bool(state.stack) and any(isinstance(thing, Generator) for _, thing in state.stack[-1])
+            if is_generator and (one[:2] != ("call", (1, ())) or len(state.stack[-1]) > 1):
+                raise Untranslatable("a generator that is not consumed at once")
+            if one.op in ("return", "yield", "skip"):
+                results += within(state.path, value_of(SKIPPED) if one.op == "skip" else state.stack[-1])
                 continue
             for after in self.step(function, one, state):
                 waiting[after.order] = self.united(waiting[after.order], after) if after.order in waiting else after
         self.scope.where = path
         return restricted(Value(results), path)
+
+    def comprehension(self, kind: type, iterable: Value, body: Callable[[Value], Value]) -> Value:
+        """Over known items, the body is translated for each."""
+        scope = self.scope
+
+        def compute(thing: Any) -> Any:
+            if isinstance(thing, ORDERED):
+                return mapped(scope, thing, body)
+            if is_missing(thing):
+                return scope.give_up(Untranslatable("a comprehension over a missing value"), [thing])
+            if isinstance(thing, Symbol) and not isinstance(thing, Items):
+                raise Untranslatable(f"a comprehension over {noun_of(thing)}")
+            results = [body(value_of(item)) for item in items_of(value_of(thing))]
+            if any(case.thing is SKIPPED for value in results for case in value):
+                raise Untranslatable("a comprehension over known items with a condition")
+            return Items.of(list, results)
+
+        made = each_case(scope, [restricted(iterable, scope.where)], compute)
+        return made if kind is list else apply(scope, set, made) if kind is set else value_of(Generator(made))
+
+    def each(self, function: Any, kind: type, state: State) -> Value:
+        code, start = function.__code__, state.position
+        state.position = [one.op for one in instructions_of(code, code.co_firstlineno)].index("skip", start) + 1
+        return self.comprehension(kind, state.stack.pop(), lambda item: self.run_from(
+            function, State(start, self.scope.where, [item], {**state.variables})))
 
     def step(self, function: Any, one: Instruction, state: State) -> list[State]:
         self.nsteps += 1
@@ -127,6 +178,12 @@ class Interpreter:
         op, arg, stack, scope = one.op, one.arg, state.stack, self.scope
         if op == "store":
             state.variables[arg] = stack.pop()
+            if state.variables[arg] is UNBOUND:
+                del state.variables[arg]
+        elif op == "save":
+            stack.append(state.variables.get(arg, UNBOUND))
+        elif op == "each":
+            stack.append(self.each(function, arg, state))
         elif op == "pop":
             stack.pop()
         elif op == "swap":

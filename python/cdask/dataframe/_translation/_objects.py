@@ -10,11 +10,15 @@ import pandas as pd
 
 from ._calls import choose
 from ._conditions import native
+from ._json import JsonDict, JsonList
+from ._lists import Array, List, Set
+from ._nested_inputs import Struct
 from ._patterns import Match
 from ._times import ZonedTimestamp
 from ._values import FLOATS, SCALARS, Column, Scope, Symbol, Untranslatable, Value, constant, is_nan, rule, value_of
 
 NONE = type(None)
+NESTED = (List, Set, Array, Struct, JsonDict, JsonList)
 CERTAIN = tuple(kind for kind in SCALARS if kind is not np.int64)  # integers beside gaps are Python's
 
 
@@ -49,6 +53,11 @@ def always_true(scope: Scope, thing: Any) -> Any:
 @rule(isinstance, (*CERTAIN, ZonedTimestamp))
 def is_instance(scope: Scope, thing: Column, classes: Any) -> Any:
     return issubclass(thing.kind, constant(classes, type, tuple))
+
+
+@rule(isinstance, NESTED)
+def is_nested_instance(scope: Scope, thing: Any, classes: Any) -> Any:
+    return issubclass(thing.python_class, constant(classes, type, tuple))
 
 
 @rule(type, CERTAIN)

@@ -9,6 +9,7 @@ import builtins
 import datetime
 import functools
 import itertools
+import json
 import math
 import re
 import sys
@@ -22,9 +23,10 @@ import pandas as pd
 from ._bytecode import Instruction, instructions_of
 from ._values import RULES, SCALARS, Untranslatable
 
-MODULES = {module.__name__: module for module in (datetime, math, np, pd, re)}
+MODULES = {module.__name__: module for module in (datetime, json, math, np, pd, re)}
 PURE = (range, re.compile, re.escape, list, tuple, set, dict, bytes, datetime.datetime, datetime.date, datetime.timedelta,
-        pd.Timestamp, pd.Timedelta, np.int64, np.float64, np.bool_, np.integer, np.floating, np.number)
+        pd.Timestamp, pd.Timedelta, np.int64, np.float64, np.bool_, np.integer, np.floating, np.number, np.ndarray, map,
+        json.JSONDecodeError)
 IMMUTABLE = (*SCALARS, type(None), type(pd.NaT), type(pd.NA), range, re.Pattern, re.RegexFlag)
 READERS = ("count", "get", "index", "items", "keys", "values")  # the methods of containers that change nothing
 ATTRIBUTES = {*"nan NaN NaT NA inf".split(), *re.RegexFlag.__members__, *(one.__name__ for one in PURE),
@@ -138,6 +140,8 @@ class Snapshot:
                     thing = variable(function, one)
                     path = itertools.takewhile(lambda after: after.op == "attribute", instructions[i + 1:i + 4])
                     name = ".".join(part.arg for part in (one, *(path if isinstance(thing, types.ModuleType) else ())))
+                    if thing is json and not is_known_attribute(name.partition(".")[2]):
+                        raise Untranslatable(f"a call of {name}")
                     (names if one.op == "global" else cells)[one.arg] = self.of(thing, name, depth)
             except Untranslatable as problem:
                 problem.line = problem.line or one.line

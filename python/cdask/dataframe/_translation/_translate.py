@@ -16,6 +16,8 @@ from . import _aggregates, _formatting, _objects  # noqa: F401 - they register t
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
 from ._conditions import ALWAYS, native
 from ._interpreter import Interpreter
+from ._lists import List, are_lists, column_of_lists
+from ._nested_inputs import is_nested, nested_input
 from ._numbers import NAN, as_exact_float
 from ._rows import Row, fields_of
 from ._snapshot import Snapshot
@@ -59,6 +61,8 @@ def as_stored(column: Any) -> tuple[Any, type, Any]:
     dtype, (number,) = column.dtype, column._kinds()
     if number == _abi.DK_TEXT or isinstance(dtype, pd.StringDtype) and dtype.na_value is pd.NA:
         return native("astype", column, "str"), str, NAN if number == _abi.DK_TEXT else pd.NA
+    if is_nested(column):
+        return column, object, None
     if _logical.is_wide(dtype):
         raise Untranslatable("times outside 1677 to 2262")
     if number == _dtypes.DATE:
@@ -78,6 +82,8 @@ def as_stored(column: Any) -> tuple[Any, type, Any]:
 
 def input_of(scope: Scope, column: Any, common: Any = None) -> Value:
     """What a function gets of a column; in rows of the `common` type, NumPy's numbers."""
+    if is_nested(column):
+        return nested_input(scope, column)
     lazy, kind, missing = as_stored(column)
     if common is not None:
         lazy, kind = native("astype", lazy, common.name), common.type
@@ -100,6 +106,7 @@ class Translation:
         self.scope = Scope(anchor)
         self.interpreter = Interpreter(self.scope)
         self.value, self.is_complete = Value(), True
+        self.lists: List | None = None  # the column of the results, if these are lists
 
     def run(self, argument: Value, is_compacted: bool = True) -> Value:
         with as_untranslatable():
@@ -124,9 +131,15 @@ class Translation:
     def finish(self, value: Value) -> None:
         self.value = Value(case for case in value if not is_missing(case.thing))
         self.is_complete = len(self.value) == len(value)
-        for case in self.value:
-            if kind_of(case.thing) not in SCALARS:
-                raise Untranslatable(f"a result that is {noun_of(case.thing)}")
+        if are_lists(self.value):
+            with as_untranslatable():
+                self.lists = column_of_lists(self.scope, self.value, self.is_complete)
+            return
+        for condition, thing in self.value:
+            if kind_of(thing) not in SCALARS:
+                self.scope.where = condition
+                self.scope.give_up(Untranslatable(f"a result that is {noun_of(thing)}"))
+        self.value = Value(case for case in self.value if kind_of(case.thing) in SCALARS)
         if not self.value:
             raise Untranslatable("a function that gives no value for any row")
 

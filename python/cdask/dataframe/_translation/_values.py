@@ -136,6 +136,16 @@ class Scope:
         self.anchor, self.conditions = anchor, Conditions()
         self.where = ALWAYS
         self.doubts: list[Condition] = []
+        self.speculative = ALWAYS  # the terms of cases that a function may not expect (_json.py)
+        self.has_placeholder = False  # the body of a comprehension is being translated (_lists.py)
+
+    def give_up(self, problem: Untranslatable, things: Iterable[Any] = ()) -> Value:
+        """Raises `problem`, unless the rows here have missing `things` or are speculative. For those Python mostly raises an
+        exception, and they need not ever occur."""
+        if self.where.isdisjoint(self.speculative) and not (self.where and any(map(is_missing, things))):
+            raise problem
+        self.doubt()
+        return Value()
 
     def doubt(self, mask: Lazy | None = None) -> None:
         """Python computes the rows of `mask` that get here; without one, all that do."""

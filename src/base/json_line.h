@@ -1,6 +1,6 @@
 /* The members of the object in one line. */
-#ifndef IO_JSON_LINE_H
-#define IO_JSON_LINE_H
+#ifndef BASE_JSON_LINE_H
+#define BASE_JSON_LINE_H
 
 #include <stdbool.h>
 #include <stddef.h>

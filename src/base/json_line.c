@@ -1,11 +1,11 @@
-#include "io/json/line.h"
+#include "base/json_line.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/float_parse.h"
 #include "base/utf8.h"
-#include "io/csv/float.h"
 
 static bool is_blank(char c)
 {
@@ -37,9 +37,12 @@ static bool fail(struct json_line *line, const char *fault)
 /* Passes eight bytes at a time, up to a quote, a backslash, or the last few of the line. */
 static const char *pass_plain(const char *at, const char *end)
 {
+    const uint64_t ones = UINT64_C(0x0101010101010101);
     for (; end - at > 8; at += 8) {
-        uint64_t bytes = csv_load8(at);
-        uint64_t found = csv_find_byte(bytes, '"') | csv_find_byte(bytes, '\\');
+        uint64_t bytes;
+        memcpy(&bytes, at, sizeof(bytes));
+        uint64_t quotes = bytes ^ (ones * '"'), backslashes = bytes ^ (ones * '\\');
+        uint64_t found = ((quotes - ones) | (backslashes - ones)) & ~bytes & (ones * 0x80);
         if (found)
             return at + __builtin_ctzll(found) / 8;
     }

@@ -1,0 +1,171 @@
+"""Functions of lists, structs and JSON are translated, and give Python's objects or exceptions.
+CDASK_TEST_FUNCTIONS=START:STOP tries other random functions."""
+import json
+import os
+
+import numpy as np
+import pandas as pd
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+from random_functions import DOCUMENTS, nested_columns, nested_function
+
+import cdask
+import cdask.dataframe as dd
+from cdask._conversion._nested import PYTHON
+from cdask.dataframe._functions._translated import OfSomeRows
+from cdask.dataframe._operations._nested_columns import with_suffix
+
+pytestmark = pytest.mark.filterwarnings("ignore")
+
+SEEDS = range(*map(int, os.environ.get("CDASK_TEST_FUNCTIONS", "0:96").split(":")))
+DATA = pd.DataFrame({"k": [1, 2, 1, 2, 3, 1], "n": [3, -4, 3, 7, 2, 1], "x": [1.5, 0.1, -2.0, 8.25, 0.0, 4.0],
+                     "s": ["b a", "c", "the a a", "", "e d", "b a"]})
+STOP = {"the", "c"}
+
+
+@pytest.fixture
+def in_python(monkeypatch):
+    """The sizes of the batches that fell back to Python."""
+    sizes, run = [], OfSomeRows.__call__
+    monkeypatch.setattr(OfSomeRows, "__call__", lambda self, table: sizes.append(len(table)) or run(self, table))
+    return sizes
+
+
+def lazy(data=DATA):
+    return dd.from_pandas(data, npartitions=2)
+
+
+def is_translated(made):
+    plan = made.explain()
+    return ": translated" in plan and "not translated" not in plan and "map_partitions" not in plan
+
+
+def assert_same(found, expected):
+    assert repr(found.tolist()) == repr(expected.tolist())
+    assert found.index.tolist() == expected.index.tolist() and found.name == expected.name
+
+
+def lists(df, name):
+    return df.groupby("k")[name].agg(list)
+
+
+CALLS = {
+    "len": lambda df: lists(df, "n").apply(len), "sum": lambda df: lists(df, "x").apply(sum),
+    "max": lambda df: lists(df, "s").map(max), "in": lambda df: lists(df, "n").apply(lambda v: 7 in v),
+    "distinct": lambda df: lists(df, "s").apply(lambda v: sorted(set(v))),
+    "chain": lambda df: lists(df, "n").apply(sorted).apply(lambda v: v[:2]).apply(lambda v: v[-1]),
+    "shares": lambda df: lists(df, "n").apply(lambda v: [one / sum(v) for one in v if one > 1]),
+    "words": lambda df: df.s.apply(lambda s: " ".join(w.upper() for w in s.split() if w not in STOP)),
+    "keywords": lambda df: df.s.apply(lambda s: any(w in s for w in ("a", "d"))),
+    "empty": lambda df: df.s.where(df.n > 2).apply(lambda s: s.split() if isinstance(s, str) else []),
+    "shadowed": lambda df: df.s.apply(lambda s: "".join([s[0] for s in s.split()]) + s),
+    "row": lambda df: df.apply(lambda r: [len(w) * r.n for w in r.s.split()], axis=1),
+    "json": lambda df: ('{"a": {"b": [0, "' + df.s + '"]}}').apply(lambda s: json.loads(s)["a"].get("b")[1].upper()),
+    "sorted groups": lambda df: df.groupby("k").x.apply(lambda s: sorted(s, reverse=True)[:2]),
+    "joined groups": lambda df: df.groupby("k").s.agg(lambda s: ",".join(sorted(set(s)))),
+    "unique groups": lambda df: df.groupby("k").agg(a=("n", lambda s: s.unique().tolist()), b=("x", "sum")).a}
+
+
+@pytest.mark.parametrize("name", CALLS)
+def test_no_row_needs_python(name, in_python):
+    made = CALLS[name](lazy())
+    assert is_translated(made), made.explain()
+    assert_same(made.compute(), CALLS[name](DATA))
+    assert not in_python
+
+
+def consumes_twice(s):
+    sizes = (len(w) for w in s.split())
+    return sum(sizes) + sum(sizes)
+
+
+@pytest.mark.parametrize("function", [
+    consumes_twice, lambda s: list(set(s.split())), lambda s: [w if w > "b" else 0 for w in s.split()],
+    lambda s: [s.split().count(w) for w in s.split()], lambda s: [c for w in s.split() for c in w],
+    lambda s: [[c for c in w.split("h")] for w in s.split()], lambda s: len([(s := w) for w in s.split()]) + len(s)])
+def test_other_forms_run_in_python(function):
+    made = lazy().s.apply(function)
+    assert "not translated" in made.explain()
+    assert_same(made.compute(), DATA.s.apply(function))
+
+
+@pytest.mark.parametrize("call", [
+    lambda df: lists(df, "n").apply(lambda v: [one * 2**62 for one in v]),
+    lambda df: df.assign(n=df.n.where(df.n != 7)).groupby("k").n.agg(lambda s: sorted(s)[:5]),
+    lambda df: df.assign(s=df.s.where(df.n != 7)).groupby("k").s.agg(lambda s: list(s.unique())),
+    lambda df: lists(df.assign(n=df.n.where(df.n != 7)), "n").apply(lambda v: str(v[0]))])
+def test_long_integers_and_missing_items_fall_back(call, in_python):
+    assert_same(call(lazy()).compute(), call(DATA))
+    assert in_python
+
+
+def described(document):
+    try:
+        value = json.loads(document)["a"]
+        return str(value == "\ufffd") if isinstance(value, str) else str(value)
+    except Exception:
+        return "refused"
+
+
+def test_documents_are_read_as_python_reads_them():
+    deep = '{"a": 1, "b": ' + "[" * 999 + "]" * 999 + "}"
+    column = pd.Series([*DOCUMENTS, r'{"a": "\ud800"}', r'{"a": "\ufffd"}', deep, '{"a": 1, "b": ' + "1" * 5000 + "}"])
+    made = lazy(column).apply(described)
+    assert is_translated(made)
+    assert_same(made.compute(), column.apply(described))
+
+
+def test_many_morsels_in_other_processes():
+    data = pd.Series([f"{i % 7} ß{i} a" if i % 5000 == 0 else f"b{i % 11} c" for i in range(20_000)])
+
+    def call(column):
+        return column.apply(lambda s: sorted([w.upper() for w in s.split() if w not in STOP and 1 / len(w)]))
+    assert is_translated(call(lazy(data)))
+    assert_same(call(lazy(data)).compute(scheduler="processes", num_workers=1), call(data))
+
+
+def outcome(function, *args):
+    try:
+        return function(*args)
+    except Exception as problem:
+        return problem
+
+
+def shown(value):
+    """A column makes floats of integers beside floats or missing values. The items of lists keep their classes."""
+    if isinstance(value, (list, dict, np.ndarray, str)):
+        return repr(value)
+    return None if pd.isna(value) else float(value)
+
+
+def compare(function, df, rows):
+    """Returns the number of rows that were compared."""
+    def applied(positions):
+        return df[df.position.isin(positions)].apply(function, axis=1)
+
+    outcomes = [outcome(function, row) for row in rows]
+    good = [i for i, one in enumerate(outcomes) if not isinstance(one, Exception) and (type(one) is not int or abs(one) < 2**63)]
+    if not good or "function: translated" not in (made := applied(good)).explain():
+        return 0
+    for i, found in zip(good, made.compute().tolist(), strict=True):
+        assert shown(found) == shown(outcomes[i]) and (type(found) is not int or found == outcomes[i]), i
+    for kind, i in {type(one): i for i, one in enumerate(outcomes) if isinstance(one, Exception)}.items():
+        assert type(outcome(lambda i: applied([*good, i]).compute(), i)) is kind, i
+    return len(good)
+
+
+def test_random_functions_give_what_python_gives(tmp_path, in_python):
+    pq.write_table(pa.table(nested_columns(SEEDS[0]) | {"position": range(120)}), tmp_path / "a.parquet")
+    arrays = dd.read_parquet(tmp_path / "a.parquet")
+    frames = [arrays.persist(), arrays.assign(**{name: with_suffix(arrays[name], PYTHON) for name in "IFS"}).persist()]
+    rows, counts, wrong = [df.compute().to_dict("records") for df in frames], [], []
+    for seed in SEEDS:
+        source, function = nested_function(seed)
+        with cdask.config.set(scheduler="sync"):
+            counts.append(outcome(compare, function, frames[seed % 5 > 1], rows[seed % 5 > 1]))
+        if isinstance(counts[-1], Exception):
+            wrong.append(f"seed {seed}:\n{source}{counts[-1]!r:.300}")
+    assert not wrong, f"{len(wrong)} functions\n" + "\n\n".join(wrong[:12])
+    print(f"{counts.count(0)} of {len(SEEDS)} not translated; Python got {sum(in_python)} of {sum(counts)} rows")
+    assert counts.count(0) < len(SEEDS) / 2 and 0 < sum(in_python) < sum(counts) / 2
