@@ -116,6 +116,20 @@ def test_documents_are_read_as_python_reads_them():
     assert_same(made.compute(), column.apply(described))
 
 
+@pytest.mark.parametrize("meta", [{}, {"meta": ("j", object)}])
+@pytest.mark.parametrize("values", [[1, 2, 2.5], [None, None, "a"], ["a", "b", [1]], [{"b": 1}, 2, 3], [True, False, 2]])
+def test_the_members_decide_the_type(values, meta):
+    column = pd.Series([json.dumps({"a": one}) for one in values], name="j")
+    for function in (json.loads, lambda s: json.loads(s)["a"]):
+        assert_same(lazy(column).apply(function, **meta).compute().dropna(), column.apply(function).dropna())
+
+
+def test_lists_can_be_declared_as_objects():
+    made = lazy().s.apply(str.split, meta=("words", object))
+    assert is_translated(made)
+    assert_same(made.compute(), DATA.s.apply(str.split).rename("words"))
+
+
 def test_many_morsels_in_other_processes():
     data = pd.Series([f"{i % 7} ß{i} a" if i % 5000 == 0 else f"b{i % 11} c" for i in range(20_000)])
 

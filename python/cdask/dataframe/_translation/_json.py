@@ -46,8 +46,8 @@ def parsed_as(scope: Scope, source: Lazy, kind: type) -> Any:
     return Column(native("eq", source, "true"), bool) if kind is bool else None
 
 
-def parsed(scope: Scope, source: Lazy, otherwise: Any = IN_DOUBT) -> Value:
-    """`otherwise` is for the rows in which `source` is missing."""
+def parsed(scope: Scope, source: Lazy, otherwise: Any = IN_DOUBT, classes: tuple[type, ...] = CLASSES) -> Value:
+    """`otherwise` is for the rows in which `source` is missing, or of none of the `classes`."""
     def compute(kind: type | None) -> Any:
         if kind is not None:
             return parsed_as(scope, source, kind)
@@ -56,7 +56,7 @@ def parsed(scope: Scope, source: Lazy, otherwise: Any = IN_DOUBT) -> Value:
         return Value() if otherwise is IN_DOUBT else otherwise
 
     number, kinds = native("nested.json_class", source), value_of(None)
-    for kind in reversed(CLASSES):
+    for kind in reversed(classes):
         mask = native("eq", number, CLASSES.index(kind))
         scope.speculative |= scope.conditions.of(mask)
         kinds = scope.choice(mask, kind, kinds)
@@ -65,7 +65,7 @@ def parsed(scope: Scope, source: Lazy, otherwise: Any = IN_DOUBT) -> Value:
 
 @rule(json.loads, str)
 def loaded(scope: Scope, string: Column) -> Any:
-    return parsed(scope, native("nested.json_checked", string.lazy))
+    return parsed(scope, native("nested.json_checked", string.lazy), classes=(dict, list))
 
 
 def source_of(container: Json, key: Any) -> Lazy:
