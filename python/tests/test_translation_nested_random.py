@@ -130,6 +130,13 @@ def test_lists_can_be_declared_as_objects():
     assert_same(made.compute(), DATA.s.apply(str.split).rename("words"))
 
 
+@pytest.mark.parametrize("sort", [True, False])
+def test_lists_can_become_the_index(sort):
+    df, words = lazy(), DATA.s.apply(str.split).tolist()
+    found = df.assign(words=df.s.apply(str.split)).set_index("words", sort=sort).compute()
+    assert found.index.tolist() == (sorted(words) if sort else words) and list(found) == list(DATA)
+
+
 def test_many_morsels_in_other_processes():
     data = pd.Series([f"{i % 7} ß{i} a" if i % 5000 == 0 else f"b{i % 11} c" for i in range(20_000)])
 
