@@ -86,6 +86,8 @@ def assert_same(ours, dasks, is_ordered=True):
         pd.testing.assert_frame_equal(ours, dasks, rtol=1e-9)
     elif isinstance(dasks, pd.Series):
         pd.testing.assert_series_equal(ours, dasks, rtol=1e-9)
+    elif isinstance(dasks, pd.Index):
+        pd.testing.assert_index_equal(ours, dasks)
     elif pd.api.types.is_scalar(dasks) and pd.isna(dasks):
         assert pd.isna(ours)
     else:

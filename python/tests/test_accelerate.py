@@ -115,6 +115,14 @@ def test_groups_come_in_the_order_of_dask(tmp_path, call):
     check(lambda: call(of_files(tmp_path, "k,v\nd,1\nb,2\ne,3\n", "k,v\nc,4\na,5\nb,6\n")), NATIVE)
 
 
+def test_the_index_of_a_sort_has_the_order_of_its_columns(folder):
+    df = SOURCES["csv"](folder).set_index("id", sort=False).sort_values("k")
+    with accelerated() as entries:
+        found = dict(zip(df.index.compute(), df.y.compute(), strict=True))
+        assert df.index.persist().compute().sort_values().tolist() == sorted(found)
+    assert found == orders().set_index("id").y.to_dict() and entries[0].route == NATIVE
+
+
 def test_an_aggregation_before_a_function_is_native(folder):
     assert "groupby.Sum" in check(lambda: SOURCES["csv"](folder).groupby("n")[["y"]].sum().map_partitions(seen), PARTLY).native
 

@@ -44,6 +44,7 @@ STEPS = """
     df.set_index("id", drop=False).rename_axis("key"); df.categorize(["city"]); df.assign(one=1, word="w")
     dd.concat([df, df.assign(id=df.id + 1000)]); df.persist()"""
 ORDERED_ENDS = """
+    df.index; df.index.max()
     df; df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max()
     MASK.sum(); MASK.any(); MASK.mean(); df.x.std(); STRING.count(); STRING.nunique(); df.t.min(); df.city.max()
     df[["n", "x"]].sum(); df.count(); df.isna().sum(); df.mean(numeric_only=True); df[["n", "y"]].std()

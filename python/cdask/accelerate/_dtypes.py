@@ -106,9 +106,11 @@ def finished_index(index: pd.Index, like: pd.Index) -> pd.Index:
 
 def finished(result: Any, meta: Any, renumbers: bool) -> Any:
     """A native result or partition as Dask has it. The engine does not tell all of pandas' storages apart, such as Arrow's."""
+    if isinstance(result, pd.Index):
+        return finished_index(result, meta)
     if not isinstance(result, (pd.DataFrame, pd.Series)):
         if result is None or type(result) is float and np.isnan(result):
-            return np.float64("nan")
+            return np.nan if isinstance(meta, str) else np.float64("nan")
         if pd.isna(result) or not isinstance(meta, (int, float, np.number, np.bool_)):
             return result
         return type(meta)(result) if np.asarray(meta).dtype.kind == np.asarray(result).dtype.kind else result

@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 import dask
+import numpy as np
 from dask._expr import _ExprSequence, optimize_until
 from dask.dataframe.dask_expr import new_collection
 from dask.dataframe.dask_expr._reductions import ApplyConcatApply
@@ -156,7 +157,7 @@ class Plan:
             try:
                 found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
                                 **self.place.options) if doubts or wanted else ()
-                if not any(found[:len(doubts)]):
+                if not any(answers := list(map(np.any, found[:len(doubts)]))):
                     self.values = {name: finished(value, native.meta, False)
                                    for (name, native), value in zip(wanted.items(), found[len(doubts):], strict=True)}
                     return leaves
@@ -164,7 +165,7 @@ class Plan:
                 self.entry.reasons.append(reason_of(problem))
                 self.has_failed = True
             else:  # the others may change with these
-                self.answers.update((key, True) for key, answer in zip(doubts, found, strict=False) if answer)
+                self.answers.update((key, True) for key, answer in zip(doubts, answers, strict=True) if answer)
         return []
 
     @staticmethod

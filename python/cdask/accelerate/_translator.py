@@ -8,6 +8,8 @@ import warnings
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
+import pandas as pd
+
 from .. import _abi
 from .._for_dask._dask_api import Expr
 from ..dataframe._calls._same_rows import have_other_rows
@@ -60,8 +62,8 @@ class Native:
 
     @property
     def has_rows(self) -> bool:
-        """Else it is a scalar, or the reduction of a dataframe."""
-        return isinstance(self.lazy, (FrameBase, SeriesBase))
+        """Else it is a scalar, an index, or the reduction of a dataframe."""
+        return isinstance(self.lazy, (FrameBase, SeriesBase)) and not isinstance(self.meta, pd.Index)
 
     @property
     def ndim(self) -> int:
@@ -121,9 +123,9 @@ def inputs_first(roots: Iterable[Any], is_leaf: Callable[[Any], Any] = lambda no
 
 
 def looks_alike(left: Any, right: Any) -> bool:
-    if not hasattr(left, "index") or isinstance(left, str):
-        return type(left) is type(right)
-    return (left.ndim == right.ndim and dtypes_of(left) == dtypes_of(right) and (left.ndim == 2 or left.name == right.name)
+    if type(left) is not type(right) or not isinstance(left, (pd.DataFrame, pd.Series)):
+        return type(left) is type(right) and not isinstance(left, pd.Index)
+    return (dtypes_of(left) == dtypes_of(right) and (left.ndim == 2 or left.name == right.name)
             and left.index.nlevels == 1 and left.index.dtype == right.index.dtype and left.index.name == right.index.name)
 
 
@@ -200,7 +202,7 @@ class Translator:
         return type(self.node)(*map(real, self.node.operands))._meta
 
     def occurs(self, mask: Any, *, is_of_result: bool = False) -> bool:
-        """Whether any row of a lazy mask is true, where Dask's dtypes or values depend on that. It is taken to be false until the
+        """Whether any value of a lazy mask is true, where Dask's dtypes or values depend on that. It is taken to be false until the
         plan has computed it. If it turns out true, the plan translates again."""
         need(self.is_optimized or is_of_result, "Dask's optimizer decides which rows get here")
         key = (self.node._name, self.is_optimized, len(self.doubts))

@@ -54,14 +54,12 @@ def cast(translator: Translator, rows: Native, column: Any, dtype: Any) -> Any:
 @rule("_categorical", "Categorize")
 def astype(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
-    meta, lazy = translator.meta(), rows.lazy.copy()
+    meta, casts = translator.meta(), {}
     need(meta.index.dtype == rows.meta.index.dtype, "it changes the index")
     for column, before, after in zip(columns_of(rows.lazy), dtypes_of(rows.meta), dtypes_of(meta), strict=True):
         if before != after or after == "object" or after == "category" and not before.categories.equals(after.categories):
-            if lazy.ndim == 1:
-                lazy = cast(translator, rows, column, after)
-            else:
-                lazy[column.name] = cast(translator, rows, column, after)
+            casts[column.name] = cast(translator, rows, column, after)
+    lazy = rows.lazy._assigned(casts) if rows.ndim == 2 else casts.get(rows.lazy.name, rows.lazy)
     return rows.with_columns(lazy, meta=meta)
 
 

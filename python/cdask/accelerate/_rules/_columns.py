@@ -5,7 +5,7 @@ from typing import Any
 
 from .._declined import need
 from .._dtypes import kind_of
-from .._translator import Index, Native, Translator, rule
+from .._translator import Index, Native, Translator, class_of, rule
 from ._arguments import operand
 from ._files import selected
 
@@ -55,6 +55,16 @@ def assign(translator: Translator, node: Any) -> Native:
         need(not getattr(value, "ndim", 0) or translator.rows(value).ndim == 1, "it assigns a dataframe")
         lazy[label] = operand(translator, rows, value)[0]
     return rows.with_columns(lazy)
+
+
+@rule("_expr", "Index")
+def index_alone(translator: Translator, node: Any) -> Native:
+    """It has to come in the order in which the columns would."""
+    rows, consumers = translator.rows(node.frame), translator.consumers[node._name]
+    while len(consumers) == 1 and class_of(consumers[0]) == "_repartition.Repartition":
+        consumers = translator.consumers[consumers[0]._name]
+    need(all(one is None for one in consumers), "steps of an index are not translated")
+    return rows.with_rows(rows.lazy.index, meta=rows.meta.index)
 
 
 def numbering(translator: Translator, rows: Native) -> Index:

@@ -8,9 +8,8 @@ import numpy as np
 import pandas as pd
 
 from ..._for_dask._dask_api import DataNode, Expr
-from ...dataframe._calls._same_rows import columns_of
 from .._declined import need
-from .._dtypes import cannot_be_missing, dtypes_of, kind_of
+from .._dtypes import cannot_be_missing, kind_of
 from .._translator import Native, Translator, class_of, rule
 from ._arguments import OTHER_DTYPES, fits, kind_of_constant, need_defaults, operand, options_of
 
@@ -140,11 +139,10 @@ def fillna(translator: Translator, node: Any) -> Native:
         is_complete = cannot_be_missing(rows.meta.dtype)
         return rows.with_columns(rows.lazy if is_complete else rows.lazy.fillna(fitting(translator, rows, rows.lazy, given)))
     need(not getattr(given, "ndim", 0), "its argument has a value for each column")
-    lazy, values = rows.lazy.copy(), given if isinstance(given, dict) else dict.fromkeys(rows.meta.columns, given)
-    for column, dtype in zip(columns_of(rows.lazy), dtypes_of(rows.meta), strict=True):
-        if column.name in values and not cannot_be_missing(dtype):
-            lazy[column.name] = column.fillna(fitting(translator, rows, column, values[column.name]))
-    return rows.with_columns(lazy)
+    values = given if isinstance(given, dict) else dict.fromkeys(rows.meta.columns, given)
+    filled = {label: rows.lazy[label].fillna(fitting(translator, rows, rows.lazy[label], values[label]))
+              for label, dtype in rows.meta.dtypes.items() if label in values and not cannot_be_missing(dtype)}
+    return rows.with_columns(rows.lazy._assigned(filled))
 
 
 @rule("_expr", "Where Mask")

@@ -56,10 +56,13 @@ def check_blocks(blocks: Sequence[Any], header: bytes) -> bool:
     return True
 
 
-def check_cells(translator: Translator, column: Any) -> None:
-    """Computing the doubt parses every cell. So one that only pandas understands is found before Dask's tasks have started."""
-    is_odd = column.isna() if cannot_be_missing(column.dtype) else column.astype("float64").abs() < 0
-    need(not translator.occurs(is_odd), f"the column {column.name!r} has missing values, which its dtype cannot hold")
+def check_cells(translator: Translator, rows: Any) -> None:
+    """Computing these doubts parses every number. So one that only pandas understands is found before Dask's tasks start."""
+    dtypes = {label: dtype for label, dtype in zip(rows._names(), rows._types(), strict=True) if dtype.kind in "biuf"}
+    if exact := [label for label, dtype in dtypes.items() if cannot_be_missing(dtype)]:
+        need(not translator.occurs(rows[exact].isna()), "a column of integers or bools has missing values")
+    if others := [label for label, dtype in dtypes.items() if not cannot_be_missing(dtype)]:
+        translator.occurs(rows[others].astype("float64").abs() < 0)
 
 
 def dtype_to_read(column: pd.Series) -> Any:
@@ -106,10 +109,9 @@ def read_csv(translator: Translator, node: Any) -> Native:
     if list(places) != wanted:
         lazy = lazy.partitions[[places[number] for number in wanted]]
 
+    check_cells(translator, lazy[labels])
     for label, dtype in zip(labels, dtypes_of(meta), strict=True):
-        if dtype.kind in "biuf":
-            check_cells(translator, lazy[label])
-        elif has_unknown_categories(dtype):  # pandas infers the type of each block's categories
+        if has_unknown_categories(dtype):  # pandas infers the type of each block's categories
             need(not translator.occurs(lazy[label].str.match(LITERAL, case=False, na=False)),
                  "categories may be numbers or bools")
         elif dtype.kind == "M":
@@ -134,10 +136,9 @@ def read_json(translator: Translator, node: Any) -> Native:
     urls, storage = located(first.fs, [calls[i].args[0].path for i in node._partitions])
     lazy = dd.read_json(urls, lines=True, compression=first.compression, **storage)
     need(lazy.npartitions == len(urls) and list(lazy.columns) == node.columns, "cdask would give other columns")
+    check_cells(translator, selected(lazy, meta))
     for label, dtype in meta.dtypes.items():
         need(dtype.kind != "M" or len(calls) == 1, "pandas infers the unit of times for each file")
-        if dtype.kind in "biuf":
-            check_cells(translator, lazy[label])
-        elif dtype == "object":  # as strings are before pandas 3
+        if dtype == "object":  # as strings are before pandas 3
             need(not translator.occurs(lazy[label].str.match(rf"([\[{{]|{LITERAL})", na=False)), "a column of Python objects")
     return Native(selected(lazy, meta), tuple(range(len(urls) + 1)), meta=meta)
