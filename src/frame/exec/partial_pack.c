@@ -61,7 +61,7 @@ static dk_status put_tables(const struct partial_input *input, struct vec *start
 {
     DK_TRY(input->nkeys ? partition_groups(input, starts, tables, err)
                         : groups_partial(input->groups, tables, err));
-    for (int32_t i = 0; i < groups_npartials(input->groups); i++)
+    for (int32_t i = 0, npartials = groups_npartials(input->groups); i < npartials; i++)
         items[ITEM_TABLES + i] = dk_value_table(tables[i]);
     return !input->nkeys || wrap_numbers(starts, &items[ITEM_STARTS]) == DK_OK ? DK_OK
                                                                                : error_nomem(err);

@@ -23,9 +23,16 @@ static int32_t collected_register(const struct sink *sink, size_t i)
 static struct column *find_whole(const struct morsel *morsel, int32_t reg)
 {
     const struct step *steps = program_steps(morsel->program);
-    for (size_t i = morsel->program->steps.count; !morsel->wholes[reg] && i-- > 0;)
-        if (steps[i].kind == STEP_TAKE && steps[i].out == reg)
-            reg = steps[i].inputs[0];
+    for (size_t i = morsel->program->steps.count; !morsel->wholes[reg] && i-- > 0;) {
+        /* Registers are numbered in the order of their steps, and only selections have none. */
+        size_t last = (size_t)reg + morsel->program->domains.count;
+        i = i < last ? i : last;
+        if (steps[i].kind == STEP_SELECT || steps[i].out != reg)
+            continue;
+        if (steps[i].kind != STEP_TAKE)
+            break;
+        reg = steps[i].inputs[0];
+    }
     return morsel->wholes[reg];
 }
 

@@ -81,7 +81,13 @@ struct concat {
  * called. */
 static int32_t find_in(const struct concat *concat, int32_t frame, int32_t column)
 {
-    return concat->are_series ? 0 : column_find(concat->frames[frame], concat->names[column]);
+    const struct dk_expression *own = concat->frames[frame].expression;
+    if (concat->are_series)
+        return 0;
+    /* Most frames have the same columns in the same order. */
+    if (column < own->ncolumns && label_equal(own->names[column], concat->names[column]))
+        return column;
+    return column_find(concat->frames[frame], concat->names[column]);
 }
 
 static bool is_wanted(const struct concat *concat, const char *name)
@@ -123,7 +129,8 @@ static dk_status find_names(struct concat *concat, dk_error *err)
     for (int32_t i = 0; i < concat->count && !concat->are_series; i++) {
         const struct dk_expression *frame = concat->frames[i].expression;
         for (int32_t k = 0; k < frame->ncolumns; k++) {
-            if (is_wanted(concat, frame->names[k]))
+            bool is_known = k < concat->ncolumns && label_equal(concat->names[k], frame->names[k]);
+            if (!is_known && is_wanted(concat, frame->names[k]))
                 concat->names[concat->ncolumns++] = frame->names[k];
         }
     }

@@ -91,6 +91,27 @@ static struct sink *sink_at(const struct lowering *lowering, struct place place)
     return program_sink(lowering_pass(lowering, place.pass)->program, (size_t)place.sink);
 }
 
+/* A wide frame has thousands of aggregates, so their positions are in a hash map. Kinds from
+ * 1 on keep them apart from the registers in it. */
+enum position_kind { OF_VALUE = 1, OF_SPEC };
+
+static uint64_t position_key(enum position_kind kind, struct place owner)
+{
+    return (uint64_t)kind << 62 | (uint64_t)owner.sink << 31 | (uint64_t)owner.pass;
+}
+
+/* -1: it has none yet. */
+static int32_t known_position(const struct lowering *lowering, const struct col *col, uint64_t key)
+{
+    return (int32_t)(uintptr_t)node_map_get(&lowering->registers, col, key) - 1;
+}
+
+static dk_status note_position(struct lowering *lowering, const struct col *col, uint64_t key,
+                               int32_t position)
+{
+    return node_map_put(&lowering->registers, col, key, (const void *)((uintptr_t)position + 1));
+}
+
 /* ---- collected rows ---- */
 
 static dk_status collect_column(struct lowering *lowering, int32_t pass, const struct col *col,
@@ -275,15 +296,17 @@ static dk_status add_group_sink(struct lowering *lowering, const struct rowset *
 }
 
 /* The position of register `reg` among the values of the sink. */
-static dk_status value_position(struct sink *sink, int32_t reg, int32_t *position)
+static dk_status value_position(struct lowering *lowering, struct place place, int32_t reg,
+                                int32_t *position)
 {
-    for (size_t i = 0; i < sink->registers.count; i++) {
-        if (vector_int(&sink->registers, i) != reg)
-            continue;
-        *position = (int32_t)i;
+    const struct col *const *columns = lowering_pass(lowering, place.pass)->program->registers.data;
+    struct sink *sink = sink_at(lowering, place);
+    uint64_t key = position_key(OF_VALUE, place);
+    *position = known_position(lowering, columns[reg], key);
+    if (*position >= 0 && vector_int(&sink->registers, (size_t)*position) == reg)
         return DK_OK;
-    }
     *position = (int32_t)sink->registers.count;
+    DK_TRY(note_position(lowering, columns[reg], key, *position));
     return vector_append(&sink->registers, &reg, 1);
 }
 
@@ -300,10 +323,11 @@ static dk_status add_spec(struct lowering *lowering, struct place place, const s
         DK_TRY(lower_column(lowering, place.pass, col->inputs[0], &other));
     struct sink *sink = sink_at(lowering, place);
     if (col->a)
-        DK_TRY(value_position(sink, reg, &spec.input));
+        DK_TRY(value_position(lowering, place, reg, &spec.input));
     if (col->ninputs)
-        DK_TRY(value_position(sink, other, &spec.other));
+        DK_TRY(value_position(lowering, place, other, &spec.other));
     *number = (int32_t)sink->specs.count;
+    DK_TRY(note_position(lowering, col, position_key(OF_SPEC, place), *number));
     DK_TRY(vector_append(&sink->specs, &spec, 1));
     return vector_append(&sink->columns, &col, 1);
 }
@@ -342,13 +366,6 @@ dk_status lower_aggregate(struct lowering *lowering, const struct col *col, stru
     if (col->ninputs)
         depth = larger(depth, col->inputs[0]->depth);
     DK_TRY(need_group_sink(lowering, grouped, depth, place));
-    const struct sink *sink = sink_at(lowering, *place);
-    const struct col *const *known = sink->columns.data;
-    for (size_t i = 0; i < sink->columns.count; i++) {
-        if (known[i] != col)
-            continue;
-        *number = (int32_t)i;
-        return DK_OK;
-    }
-    return add_spec(lowering, *place, col, number);
+    *number = known_position(lowering, col, position_key(OF_SPEC, *place));
+    return *number >= 0 ? DK_OK : add_spec(lowering, *place, col, number);
 }

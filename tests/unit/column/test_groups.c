@@ -464,12 +464,31 @@ static void survives_failed_allocations(void **state)
     memory_close(memory);
 }
 
+/* A wide frame has one for each column in each task. */
+static void empty_states_are_small(void **state)
+{
+    enum { N = 1000 };
+    static const enum agg aggs[] = {AGG_NUNIQUE, AGG_MEDIAN};
+    struct memory *memory = memory_new(NULL, 0);
+    struct agg_spec specs[N];
+    dk_type types[N];
+    struct groups *groups = NULL;
+    (void)state;
+    for (int32_t i = 0; i < N; i++) {
+        specs[i] = (struct agg_spec){.agg = aggs[i % 2], .input = i};
+        types[i] = DK_FLOAT64;
+    }
+    assert_int_equal(groups_new(memory, false, DK_INT64, types, N, specs, N, &groups, NULL), DK_OK);
+    assert_in_range(memory_use(memory).current, 1, N * 4096);
+    groups_free(groups);
+    memory_close(memory);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(agrees_with_a_simple_count),
-        cmocka_unit_test(agrees_over_many_blocks),
-        cmocka_unit_test(grows_to_many_groups),
+        cmocka_unit_test(agrees_with_a_simple_count),  cmocka_unit_test(agrees_over_many_blocks),
+        cmocka_unit_test(grows_to_many_groups),        cmocka_unit_test(empty_states_are_small),
         cmocka_unit_test(survives_failed_allocations),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._conversion import _carried, _labels
+from ..._conversion import _carried
 from .._calls._arguments import name_list
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import new_row, new_scalar
@@ -98,33 +98,38 @@ def filled(row: pd.DataFrame, layout: Any, places: list[list[int]]) -> Any:
     return pd.concat(columns, axis=1).set_axis(layout.columns, axis=1) if layout.ndim == 2 else columns[0].rename(layout.name)
 
 
-def described_columns(rows: Any, table: pd.DataFrame) -> list[Any]:
-    """The columns that pandas describes, of which several may be called the same."""
-    left = rows._names()
-    chosen = []
-    for name in table.columns:
-        chosen.append(next(one for one in left if _labels.plain(one) == name))
-        left.remove(chosen[-1])
-    return [rows[name] for name in chosen]
+def summary_layout(rows: Any, percentiles: Any, options: dict[str, Any]) -> tuple[Any, list[Any]]:
+    """pandas' summary of made-up values, and the columns that it describes. One column stands for all of its dtype."""
+    example = rows._example()
+    if example.ndim == 1:
+        return example.describe(percentiles, **options), [rows]
+    names, types = rows._names(), rows._types()
+    firsts: dict[int, int] = {}
+    models = [i if _carried.is_objects(dtype) else firsts.setdefault(id(dtype), i) for i, dtype in enumerate(types)]
+    distinct = sorted(set(models))
+    summary = example.iloc[:, distinct].set_axis(distinct, axis=1).describe(percentiles, **options)
+    chosen = [i for i, model in enumerate(models) if model in summary.columns]
+    labels = example.columns if len(chosen) == len(names) else example.columns.take(chosen)
+    return summary[[models[i] for i in chosen]].set_axis(labels, axis=1), [rows[names[i]] for i in chosen]
 
 
 def described_numbers(columns: list[Any], layout: Any, parts: dict[str, float]) -> Any:
     """The summary of columns that are all numbers, with the labels and dtypes of `layout`."""
     numbers = side_by_side(columns, range(len(columns)))
     made = type(numbers)(_abi.dk_describe(numbers._frame, describe_options(parts)))
-    made = made.astype(dict(enumerate(layout.dtypes if layout.ndim == 2 else [layout.dtype])))
+    dtypes = zip(made._types(), layout.dtypes if layout.ndim == 2 else [layout.dtype])
+    made = made.astype({i: wanted for i, (found, wanted) in enumerate(dtypes) if wanted != found})
     return made._renamed(layout.columns) if layout.ndim == 2 else made[0].rename(layout.name)
 
 
 def described(rows: Any, percentiles: Any, **options: Any) -> Any:
     """What describe() returns: as pandas lays it out for made-up values."""
-    layout = rows._example().describe(percentiles, **options)
+    layout, columns = summary_layout(rows, percentiles, options)
     known = pd.Series([0.0, 1.0]).describe(percentiles)  # in which each quantile is its part
     parts = {label: part for label, part in known.items() if label.endswith("%")}
     table = layout if layout.ndim == 2 else layout.to_frame()
     found: list[Any] = []
     places: list[list[int]] = []
-    columns = described_columns(rows, table) if layout.ndim == 2 else [rows]
     if all(column.dtype.kind in "iuf" for column in columns):
         return described_numbers(columns, layout, parts)
     for column, is_there in zip(columns, table.notna().to_numpy().T):

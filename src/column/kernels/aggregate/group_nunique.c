@@ -30,9 +30,6 @@ struct nunique_state {
     uint64_t nslots;
     bool is_listed; /* all pairs are in `list`, and the members above are no longer used */
     struct pair_list list;
-    uint32_t groups[GROUP_BLOCK];
-    uint32_t numbers[GROUP_BLOCK];
-    uint64_t others[GROUP_BLOCK]; /* the pairs of a block that belong into `pairs` */
 };
 
 static void nunique_free(struct group_state *state)
@@ -83,10 +80,8 @@ static dk_status grow_pairs(struct nunique_state *nunique)
     return DK_OK;
 }
 
-/* Adds the first `count` pairs of `nunique->others`. */
-static dk_status add_pairs(struct nunique_state *nunique, int64_t count)
+static dk_status add_pairs(struct nunique_state *nunique, const uint64_t *others, int64_t count)
 {
-    const uint64_t *others = nunique->others;
     for (int64_t i = 0; i < count; i++) {
         if (2 * (nunique->npairs + 1) > nunique->nslots)
             DK_TRY(grow_pairs(nunique));
@@ -106,11 +101,12 @@ static dk_status add_pairs(struct nunique_state *nunique, int64_t count)
 static dk_status index_pairs(struct nunique_state *nunique, const uint32_t *groups,
                              const struct view *values)
 {
-    const uint32_t *numbers = nunique->numbers;
+    uint32_t numbers[GROUP_BLOCK];
+    uint64_t others[GROUP_BLOCK]; /* the pairs that belong into the hash table */
     uint32_t nseen = nunique->values.count;
     DK_TRY(group_array_reserve(&nunique->firsts, nunique->head.memory, sizeof(uint32_t),
                                (int64_t)nseen + values->nrows));
-    DK_TRY(group_index_scatter(&nunique->values, values, groups, nunique->numbers));
+    DK_TRY(group_index_scatter(&nunique->values, values, groups, numbers));
     uint32_t *firsts = nunique->firsts.data;
     int64_t *counts = nunique->counts.data, nothers = 0;
     for (int64_t i = 0; i < values->nrows; i++) {
@@ -120,10 +116,10 @@ static dk_status index_pairs(struct nunique_state *nunique, const uint32_t *grou
             firsts[nseen++] = groups[i];
             counts[groups[i]]++;
         }
-        nunique->others[nothers] = (uint64_t)groups[i] << 32 | numbers[i];
+        others[nothers] = (uint64_t)groups[i] << 32 | numbers[i];
         nothers += firsts[numbers[i]] != groups[i];
     }
-    return add_pairs(nunique, nothers);
+    return add_pairs(nunique, others, nothers);
 }
 
 /* The groups and value numbers of all pairs. */
@@ -197,7 +193,8 @@ static dk_status nunique_update(struct group_state *state, const struct group_ro
                                 const struct view *values)
 {
     struct nunique_state *nunique = (struct nunique_state *)state;
-    const uint32_t *groups = group_rows_scatter(rows, nunique->groups);
+    uint32_t scratch[GROUP_BLOCK];
+    const uint32_t *groups = group_rows_scatter(rows, scratch);
     if (nunique->is_listed)
         return pair_list_append(&nunique->list, groups, values);
     int64_t nbefore = count_indexed(nunique);

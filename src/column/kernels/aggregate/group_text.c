@@ -22,7 +22,6 @@ struct text_state {
     enum agg agg;
     struct group_array cells;
     struct arena arena;
-    uint32_t groups[GROUP_BLOCK];
 };
 
 struct span {
@@ -122,7 +121,8 @@ static dk_status text_update(struct group_state *state, const struct group_rows 
                              const struct view *values)
 {
     struct text_state *text = (struct text_state *)state;
-    const uint32_t *groups = group_rows_scatter(rows, text->groups);
+    uint32_t scratch[GROUP_BLOCK];
+    const uint32_t *groups = group_rows_scatter(rows, scratch);
     struct text_cell *cells = text->cells.data;
     for (int64_t i = 0; i < rows->nrows; i++) {
         struct span value;

@@ -28,8 +28,6 @@ struct values_state {
     /* In place of these, see groups_select_in_parallel(); NULL: values are copied. */
     const struct parallel *parallel;
     struct vector columns; /* struct column * */
-    uint32_t groups[GROUP_BLOCK];
-    struct sort_key keys[GROUP_BLOCK + 1];
 };
 
 static void values_free(struct group_state *state)
@@ -72,7 +70,8 @@ static dk_status values_update(struct group_state *state, const struct group_row
                                const struct view *view)
 {
     struct values_state *values = (struct values_state *)state;
-    const uint32_t *groups = group_rows_scatter(rows, values->groups);
+    uint32_t scratch[GROUP_BLOCK];
+    const uint32_t *groups = group_rows_scatter(rows, scratch);
     int64_t count = values->count;
     size_t room = (size_t)(count + view->nrows);
     DK_TRY(block_reserve(&values->numbers, state->memory, room * sizeof(uint64_t)));
@@ -86,9 +85,10 @@ static dk_status values_update(struct group_state *state, const struct group_row
             count += groups[i] != GROUP_NONE;
         }
     } else {
-        for (int64_t i = 0, n = sort_keys_of(view, NULL, values->keys); i < n; i++) {
-            uint32_t group = groups[values->keys[i].row];
-            numbers[count] = values->keys[i].key;
+        struct sort_key keys[GROUP_BLOCK + 1];
+        for (int64_t i = 0, n = sort_keys_of(view, NULL, keys); i < n; i++) {
+            uint32_t group = groups[keys[i].row];
+            numbers[count] = keys[i].key;
             owners[count] = group;
             count += group != GROUP_NONE;
         }

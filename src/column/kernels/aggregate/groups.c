@@ -15,15 +15,16 @@ static bool keeps_moments(enum agg agg, dk_type type)
            (agg == AGG_SUM && (type_is_float(type) || type_base(type) == DK_DURATION));
 }
 
-static bool needs_squares(const struct groups *groups, const struct agg_spec *specs, int32_t input)
-{
-    for (int32_t i = 0; i < groups->nspecs; i++)
-        if (specs[i].input == input && (specs[i].agg == AGG_STD || specs[i].agg == AGG_VAR))
-            return true;
-    return false;
-}
+/* The states of each input form a chain, so that a wide frame finds them in linear time. */
+struct state_chains {
+    struct input_states {
+        int32_t last; /* 1 + the position of its newest state; 0: it has none */
+        bool needs_squares;
+    } * inputs;       /* at 1 + the input */
+    int32_t *earlier; /* by state: its input's `last` before it was made */
+};
 
-/* A new state; `squares` as needs_squares() says. NULL when out of memory. */
+/* A new state, with `squares` if a variance needs them. NULL when out of memory. */
 static struct group_state *make_state(struct memory *memory, enum agg kind, dk_type type,
                                       dk_type other, bool squares)
 {
@@ -72,27 +73,30 @@ static enum agg kind_of(enum agg agg, dk_type type)
 
 /* The position of the state that a spec needs, which an earlier spec may have made. */
 static dk_status share_state(struct groups *groups, const struct agg_spec *specs, int32_t spec,
-                             int32_t *out)
+                             const struct state_chains *chains, int32_t *out)
 {
     int32_t input = specs[spec].agg == AGG_SIZE ? -1 : specs[spec].input;
     dk_type type = input < 0 ? DK_INT64 : groups->value_types[input];
     enum agg kind = kind_of(specs[spec].agg, type);
     int32_t other = kind == AGG_COV ? specs[spec].other : -1;
-    for (*out = 0; *out < groups->nstates; ++*out)
-        if (groups->states[*out].kind == kind && groups->states[*out].input == input &&
-            groups->states[*out].other == other)
+    struct input_states *of_input = &chains->inputs[1 + input];
+    for (*out = of_input->last - 1; *out >= 0; *out = chains->earlier[*out] - 1)
+        if (groups->states[*out].kind == kind && groups->states[*out].other == other)
             return DK_OK;
     struct group_state *state =
         make_state(groups->memory, kind, type, other < 0 ? type : groups->value_types[other],
-                   needs_squares(groups, specs, input));
+                   of_input->needs_squares);
     if (!state)
         return DK_ENOMEM;
-    groups->states[groups->nstates++] = (struct group_input){state, kind, input, other};
+    *out = groups->nstates++;
+    chains->earlier[*out] = of_input->last;
+    of_input->last = 1 + *out;
+    groups->states[*out] = (struct group_input){state, kind, input, other};
     return DK_OK;
 }
 
 static dk_status add_spec(struct groups *groups, const struct agg_spec *specs, int32_t i,
-                          dk_error *err)
+                          const struct state_chains *chains, dk_error *err)
 {
     struct group_spec *spec = &groups->specs[i];
     int32_t input = specs[i].input;
@@ -108,7 +112,27 @@ static dk_status add_spec(struct groups *groups, const struct agg_spec *specs, i
         DK_TRY(agg_type(spec->agg, groups->value_types[specs[i].other], &spec->type, err));
     dk_type in = spec->agg == AGG_SIZE ? DK_INT64 : groups->value_types[input];
     DK_TRY(agg_type(spec->agg, in, &spec->type, err));
-    return groups_error(share_state(groups, specs, i, &spec->state), err);
+    return groups_error(share_state(groups, specs, i, chains, &spec->state), err);
+}
+
+static dk_status add_specs(struct groups *groups, const struct agg_spec *specs, dk_error *err)
+{
+    size_t ninputs = 1 + (size_t)groups->nvalues;
+    size_t nbytes =
+        ninputs * sizeof(struct input_states) + (size_t)groups->nspecs * sizeof(int32_t);
+    struct state_chains chains = {.inputs = memory_calloc(groups->memory, nbytes)};
+    dk_status status = DK_OK;
+    if (!chains.inputs)
+        return error_nomem(err);
+    chains.earlier = (int32_t *)(chains.inputs + ninputs);
+    for (int32_t i = 0; i < groups->nspecs; i++)
+        if ((specs[i].agg == AGG_STD || specs[i].agg == AGG_VAR) && specs[i].input >= 0 &&
+            specs[i].input < groups->nvalues)
+            chains.inputs[1 + specs[i].input].needs_squares = true;
+    for (int32_t i = 0; i < groups->nspecs && status == DK_OK; i++)
+        status = add_spec(groups, specs, i, &chains, err);
+    memory_free(groups->memory, chains.inputs, nbytes);
+    return status;
 }
 
 static dk_status allocate(struct groups *groups, const dk_type *value_types)
@@ -152,8 +176,7 @@ dk_status groups_new(struct memory *memory, bool has_key, dk_type key_type,
     groups->nvalues = nvalues;
     groups->nspecs = nspecs;
     DK_TRY_OUT(groups_error(allocate(groups, value_types), err));
-    for (int32_t i = 0; i < nspecs; i++)
-        DK_TRY_OUT(add_spec(groups, specs, i, err));
+    DK_TRY_OUT(add_specs(groups, specs, err));
     /* The one group of a reduction is there from the start. */
     DK_TRY_OUT(groups_error(groups_reserve_states(groups), err));
     *out = groups;
