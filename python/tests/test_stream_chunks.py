@@ -181,3 +181,34 @@ def test_slices_of_a_large_table_count_with_their_own_rows(npartitions: int, nth
 @pytest.mark.parametrize("npartitions", [1, 2])
 def test_rows_without_columns(npartitions: int) -> None:
     assert sum(map(len, reader_of(dd.from_pandas(MATCHES, npartitions)[[]]))) == len(MATCHES)
+
+
+def test_later_partitions_run_ahead_by_a_bounded_amount_without_a_budget(folder: Path) -> None:
+    rows = read_gzip(folder, "rows[01]")
+    with cdask.config.set(num_workers=2, memory_budget="none"):
+        assert most_memory(rows.assign(**{f"c{i}": rows.id + i for i in range(100)})) < 200e6
+
+
+def test_concat_holds_no_whole_partition(folder: Path) -> None:
+    with cdask.config.set(scheduler="sync", num_workers=1):
+        parts = [read_gzip(folder, name) for name in ("rows0", "rows1")]
+        alone = most_memory(parts[0])
+        for rows in (dd.concat(parts), dd.concat(parts, ignore_index=True), dd.concat(parts).eval("y = x + id")):
+            assert most_memory(rows) < alone + 5e6
+
+
+@pytest.mark.parametrize("query", [
+    lambda a, b: dd.concat([a, b]).rename_axis("row"), lambda a, b: dd.concat([a, b, a]), lambda a, b: dd.concat([b[b.k > 2], b, a]),
+    lambda a, b: dd.concat([a, b]).query("k > 2").reset_index(), lambda a, b: dd.concat([a, b]).assign(m=lambda x: x.id - x.id.max()),
+    lambda a, b: dd.concat([a, b[["k"]]]).assign(row=lambda x: x.index)])
+def test_chunks_pass_through_concat(query: Any, folder: Path) -> None:
+    rows = query(FILES["parquet"](folder), dd.read_feather(folder / "rows.feather"))
+    found = reader_of(rows).read_all()
+    assert found.equals(rows.to_arrow().select(found.column_names))
+
+
+def test_concat_gives_rows_before_a_later_error(folder: Path) -> None:
+    reader = reader_of(dd.concat([read_gzip(folder, "bad", dtype={"id": "int64"}), read_gzip(folder)]))
+    assert reader.read_next_batch()["id"][0].as_py() == 0
+    with pytest.raises(Exception, match=f"bad.csv.gz.*{NROWS + 2}"):
+        reader.read_all()

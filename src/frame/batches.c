@@ -12,6 +12,7 @@
 #include "frame/optimize/required.h"
 #include "frame/persist.h"
 #include "frame/persisted.h"
+#include "frame/plan/chunked_inputs.h"
 #include "frame/plan/job.h"
 
 /* A window has a partition for each thread. Small partitions come in larger windows, which double
@@ -23,6 +24,8 @@
 #define WINDOW_PARTITIONS_MAX 256
 /* Large partitions are computed side by side until their waiting chunks take this part. */
 #define AHEAD_BUDGET_PART 4
+/* The same for each thread, where there is no budget. */
+#define AHEAD_THREAD_NBYTES (INT64_C(32) << 20)
 /* Of the budget, for each pass that may pause with the buffers of a scan or a join. */
 #define PAUSED_PASS_NBYTES 32e6
 /* Pieces may be empty or full in any order, so their window allows for full ones. */
@@ -119,6 +122,18 @@ static dk_status plan_stream(struct batches *batches, const dk_get_options *run,
     return job_emit(job, err);
 }
 
+static dk_status stream_through_concat(struct batches *batches, struct job *job, dk_error *err)
+{
+    const struct pass *last = lowering_pass(&job->lowering, job->places[0].pass);
+    bool has_paused_scans = false;
+    if (operator_kind_of(last->source) == OPERATOR_CONCAT &&
+        chunk_inputs(&batches->cursor, &has_paused_scans) != DK_OK)
+        return error_nomem(err);
+    if (has_paused_scans)
+        limit_window(batches, target_worker_nbytes(&job->lowering.target) / PAUSED_PASS_NBYTES);
+    return DK_OK;
+}
+
 static dk_status plan_partitions(struct batches *batches, const dk_get_options *run, dk_error *err)
 {
     struct job job;
@@ -131,6 +146,8 @@ static dk_status plan_partitions(struct batches *batches, const dk_get_options *
                                    err);
         job.graph = NULL;
     }
+    if (status == DK_OK)
+        status = stream_through_concat(batches, &job, err);
     job_deinit(&job);
     return status;
 }
@@ -282,7 +299,8 @@ static dk_status compute_window(struct batches *batches, const dk_compute_option
 static dk_status resume_partitions(struct batches *batches, const dk_compute_options *options)
 {
     int64_t budget = memory_use(batches->frame.dk->memory).budget;
-    bool has_room = !budget || batches->queue.nbytes < budget / AHEAD_BUDGET_PART;
+    int64_t room = budget ? budget / AHEAD_BUDGET_PART : batches->nthreads * AHEAD_THREAD_NBYTES;
+    bool has_room = batches->queue.nbytes < room;
     return chunk_queue_resume(&batches->queue, has_room ? (size_t)batches->nthreads : 1,
                               batches->cursor.graph, batches->get, options ? &options->run : NULL,
                               options ? options->error : NULL);

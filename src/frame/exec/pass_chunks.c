@@ -22,6 +22,7 @@
 struct paused_pass {
     dk_value program_value;
     dk_value file;
+    dk_value upstream; /* the paused pass that gives tables[0] in chunks; null: there is none */
     const struct program *program;
     struct pass_input input;
     struct walk *walk; /* NULL: it goes by ranges */
@@ -45,11 +46,21 @@ static void free_paused(void *self)
     for (size_t i = 0; i < pass->ntables; i++)
         dk_table_unref(pass->tables[i]);
     dk_value_unref(pass->file);
+    dk_value_unref(pass->upstream);
     dk_value_unref(pass->program_value);
     memory_free(memory, pass, paused_nbytes(pass->ntables));
 }
 
 static const dk_object_type paused_object = {.name = "frame.paused_pass", .free = free_paused};
+
+/* A new reference to the paused pass in the result of a pass, or null. */
+static dk_value paused_pass_of(dk_value result)
+{
+    size_t count = 0;
+    const dk_value *items = dk_value_items(result, &count);
+    return count == 2 && dk_value_as_object(items[1], &paused_object) ? dk_value_ref(items[1])
+                                                                      : dk_value_null();
+}
 
 static dk_status hold_arguments(const dk_value *args, const struct pass_input *input, dk_value *out)
 {
@@ -64,7 +75,8 @@ static dk_status hold_arguments(const dk_value *args, const struct pass_input *i
     for (size_t i = 0; i < ntables; i++)
         pass->tables[i] = dk_table_ref(input->tables[i]);
     pass->input = *input;
-    pass->file = input->source ? dk_value_ref(args[2]) : dk_value_null();
+    pass->file = input->source ? dk_value_ref(args[PASS_INPUT_ARGUMENT]) : dk_value_null();
+    pass->upstream = paused_pass_of(args[PASS_INPUT_ARGUMENT]);
     pass->input.tables = pass->tables;
     pass->input.joins = pass->tables + (input->joins - input->tables);
     pass->input.scalars = pass->tables + (input->scalars - input->tables);
@@ -124,14 +136,72 @@ static dk_status run_next_range(struct paused_pass *pass, const dk_task *task, i
     return DK_OK;
 }
 
+/* A call sees only the categories up to its chunk. */
+static bool needs_whole_input(const struct program *program, const struct step *step)
+{
+    bool needs = step->kind == STEP_NUMBER || step->kind == STEP_POSITION ||
+                 (step->kind == STEP_LOAD && step->input);
+    if (step->kind != STEP_CALL)
+        return needs;
+    for (int32_t i = 0; i < step->ninputs; i++)
+        needs |= program_type(program, step->inputs[i]) == DK_CATEGORY;
+    return needs || program_type(program, step->out) == DK_CATEGORY;
+}
+
+bool pass_takes_chunks(const struct program *program)
+{
+    bool takes =
+        program->batch_nbytes && !program->is_reading && !program->njoins && !program->limit;
+    for (size_t i = 0; takes && i < program->steps.count; i++)
+        takes = !needs_whole_input(program, &program_steps(program)[i]);
+    return takes;
+}
+
+static dk_status make_chunk(const dk_task *task, dk_value paused, int32_t nsiblings, dk_value *out,
+                            dk_error *err);
+
+static bool has_upstream(const struct paused_pass *pass)
+{
+    return pass->upstream.kind == DK_KIND_OBJECT;
+}
+
+static dk_status run_upstream_chunk(struct paused_pass *pass, const dk_task *task,
+                                    int32_t nsiblings, dk_value *out, dk_error *err)
+{
+    dk_value list = dk_value_null();
+    size_t count = 0;
+    if (!pass->tables[0]) {
+        DK_TRY(make_chunk(task, pass->upstream, nsiblings, &list, err));
+        pass->tables[0] = dk_table_ref(dk_value_items(list, &count)[0].as.table);
+        dk_value_unref(pass->upstream);
+        pass->upstream = paused_pass_of(list);
+        dk_value_unref(list);
+    }
+    DK_TRY(pass_run_in_parallel(task, pass->program, &pass->input, &list, err));
+    *out = dk_value_ref(dk_value_items(list, &count)[0]);
+    dk_value_unref(list);
+    pass->input.first_label += pass->tables[0]->nrows;
+    dk_table_unref(pass->tables[0]);
+    pass->tables[0] = NULL;
+    return DK_OK;
+}
+
 static dk_status make_chunk(const dk_task *task, dk_value paused, int32_t nsiblings, dk_value *out,
                             dk_error *err)
 {
     struct paused_pass *pass = dk_value_as_object(paused, &paused_object);
     dk_value items[2];
-    DK_TRY(pass->walk ? walk_next_chunk(pass->walk, task, nsiblings, &items[0], err)
-                      : run_next_range(pass, task, nsiblings, &items[0], err));
-    bool is_over = pass->walk ? walk_is_over(pass->walk) : pass->next_row == pass->nrows;
+    bool is_over = false;
+    if (has_upstream(pass)) {
+        DK_TRY(run_upstream_chunk(pass, task, nsiblings, &items[0], err));
+        is_over = !has_upstream(pass);
+    } else if (pass->walk) {
+        DK_TRY(walk_next_chunk(pass->walk, task, nsiblings, &items[0], err));
+        is_over = walk_is_over(pass->walk);
+    } else {
+        DK_TRY(run_next_range(pass, task, nsiblings, &items[0], err));
+        is_over = pass->next_row == pass->nrows;
+    }
     items[1] = is_over ? dk_value_null() : dk_value_ref(paused);
     dk_status status = value_list(pass->program->memory, items, is_over ? 1 : 2, out);
     return status == DK_OK ? DK_OK : error_nomem(err);
@@ -159,7 +229,7 @@ dk_status pass_first_chunk(const dk_task *task, const dk_value *args,
     if (hold_arguments(args, input, &paused) != DK_OK)
         return error_nomem(err);
     struct paused_pass *pass = dk_value_as_object(paused, &paused_object);
-    dk_status status = choose_walk_or_ranges(task, pass, err);
+    dk_status status = has_upstream(pass) ? DK_OK : choose_walk_or_ranges(task, pass, err);
     if (status == DK_OK)
         status = make_chunk(task, paused, program->ntasks, out, err);
     dk_value_unref(paused);

@@ -6,6 +6,12 @@
 #include "frame/exec/pass.h"
 
 #define RESUME_PASS "frame.resume_pass"
+/* Of frame.pass: the file, or the first table. */
+#define PASS_INPUT_ARGUMENT 2
+
+/* Whether the last pass gives the same rows if it runs on each chunk of its input. That argument
+ * may then be the result of pass_first_chunk(). */
+bool pass_takes_chunks(const struct program *program);
 
 /* `args` are those of frame.pass, whose program has `batch_nbytes`. Gives a list of a table and, if
  * more rows may follow, the paused pass. That holds the program and the input. */

@@ -1,7 +1,7 @@
 /* Every allocation fails once while the last pass of a stream pauses, resumes and is abandoned. */
 #include "out_of_memory.h"
 
-enum { NROWS = 150000, NMATCHES = 400 };
+enum { NROWS = 150000, NMATCHES = 400, NLINES = 36000 };
 
 /* `k` is 0, and `x` counts the rows. */
 static dk_status make_rows(dk_context *dk, int64_t nrows, dk_frame *out)
@@ -70,10 +70,26 @@ static dk_status abandoned_join(dk_context *dk, struct trial *trial)
     return DK_OK;
 }
 
+static dk_status through_concat(dk_context *dk, struct trial *trial)
+{
+    static char csv[2 * NLINES] = "x\n";
+    int64_t nrows = 0;
+    (void)trial;
+    for (size_t i = 2; i < sizeof(csv) && !csv[sizeof(csv) - 1]; i++)
+        csv[i] = i % 2 ? '\n' : '1';
+    DK_TRY(dk_set_memory_budget(dk, "64MB", NULL, NULL));
+    const dk_frame parts[] = {dk_read_csv_bytes(dk, "long", csv, sizeof(csv), NULL),
+                              dk_read_csv_bytes(dk, "short", csv, 4, NULL)};
+    DK_TRY(read_two_batches(dk_concat(parts, 2, NULL), 1, &nrows));
+    assert_in_range(nrows, 2, NLINES - 1);
+    return DK_OK;
+}
+
 static const struct scenario scenarios[] = {
     {"walking", walking},
     {"in_ranges", in_ranges},
     {"abandoned_join", abandoned_join},
+    {"through_concat", through_concat},
 };
 
 int main(void)
