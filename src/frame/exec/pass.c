@@ -260,7 +260,10 @@ static dk_status scan_morsel(struct walk *walk, dk_error *err)
     task_kernel_end(walk->task, type->name, begin_ns, morsel->nrows, nbytes - walk->nbytes);
     walk->nbytes = nbytes;
     walk->is_at_end = !morsel->nrows;
-    return morsel->nrows ? run_morsel(walk, err) : DK_OK;
+    /* If the last rows were skipped, an empty morsel brings their categories to the sinks. */
+    bool runs = morsel->nrows || (walk->next_row > morsel->first_row &&
+                                  skip_reads_categories(walk->program, morsel->input->source));
+    return runs ? run_morsel(walk, err) : DK_OK;
 }
 
 /* One round of a pipeline: the work ahead, the scan, and the assistants of the first. */

@@ -1,17 +1,24 @@
 /* The rows of a pass whose sinks are all behind some filters fulfil what their masks compare: a
- * column of the source with a literal or a runtime filter, and several of these joined by "and". */
+ * column of the source with a literal or a runtime filter, and several of these joined by "and" and
+ * "or". */
 #include "frame/exec/skip.h"
 
 #include "column/kernels/join/key_filter.h"
+#include "column/kernels/sort/sort_keys.h"
 #include "column/table.h"
 #include "frame/exec/dictionary_filter.h"
+#include "io/conditions.h"
+
+/* Masks are DAGs, and are walked here as trees. */
+#define VISITS_MAX 256
 
 struct search {
     const struct program *program;
     const struct pass_input *input;
     struct source_condition *out;
     int32_t count;
-    bool takes_runtime_filters;
+    int32_t nvisits;
+    bool hides_no_error;
 };
 
 /* The step that gives the values of a register, before any filter; NULL: there is none. */
@@ -25,38 +32,66 @@ static const struct step *step_of(const struct program *program, int32_t reg)
     return NULL;
 }
 
-static void add_comparison(struct search *search, const struct step *call)
+/* NULL: the register holds no literal. */
+static const struct view *literal_of(const struct search *search, int32_t reg)
+{
+    const struct step *step = step_of(search->program, reg);
+    return step && step->kind == STEP_LITERAL ? &step->col->literal->view : NULL;
+}
+
+/* This and the functions below return whether they have added a condition. Categories do not
+ * compare as their stored values do. */
+static bool add_test(struct search *search, int32_t reg, enum source_comparison comparison,
+                     const struct view *literal)
+{
+    const struct step *column = step_of(search->program, reg);
+    if (!column || column->kind != STEP_LOAD || program_type(search->program, reg) == DK_CATEGORY)
+        return false;
+    search->out[search->count++] = (struct source_condition){column->number, comparison, literal};
+    return true;
+}
+
+static bool add_comparison(struct search *search, const struct step *call)
 {
     enum function_id id = call->function->id;
-    if (id != FUNCTION_EQ && !function_compares_order(call->function))
-        return;
-    const struct step *left = step_of(search->program, call->inputs[0]);
-    const struct step *right = step_of(search->program, call->inputs[1]);
-    if (!left || !right || search->count == CONDITIONS_MAX)
-        return;
-    bool is_turned = left->kind == STEP_LITERAL;
-    const struct step *column = is_turned ? right : left, *literal = is_turned ? left : right;
-    if (column->kind != STEP_LOAD || literal->kind != STEP_LITERAL ||
-        literal->col->literal->view.nrows != 1)
-        return;
+    bool is_turned = literal_of(search, call->inputs[0]) != NULL;
+    const struct view *literal = literal_of(search, call->inputs[!is_turned]);
     bool is_less = (id == FUNCTION_LT || id == FUNCTION_LE) != is_turned;
     enum source_comparison order = is_less ? SOURCE_LESS : SOURCE_GREATER;
-    search->out[search->count++] = (struct source_condition){
-        column->number, id == FUNCTION_EQ ? SOURCE_EQUAL : order, &literal->col->literal->view};
+    return literal && literal->nrows == 1 &&
+           add_test(search, call->inputs[is_turned], id == FUNCTION_EQ ? SOURCE_EQUAL : order,
+                    literal);
+}
+
+static bool add_membership(struct search *search, const struct step *call)
+{
+    const struct view *members = literal_of(search, call->inputs[1]);
+    return members && !view_count_missing(members) && view_ascends(members) &&
+           add_test(search, call->inputs[0], SOURCE_EQUAL, members);
+}
+
+/* With na=True, nulls pass too. */
+static bool add_prefix(struct search *search, const struct step *call)
+{
+    const struct view *prefix = literal_of(search, call->inputs[1]);
+    if (call->ninputs > 2) {
+        const struct view *na = literal_of(search, call->inputs[2]);
+        if (!na || (na->type == DK_BOOL && *(const uint8_t *)na->data))
+            return false;
+    }
+    return prefix && prefix->type == DK_TEXT && prefix->nrows == 1 &&
+           add_test(search, call->inputs[0], SOURCE_PREFIX, prefix);
 }
 
 /* Statistics describe the values that are not null, so null keys must not pass. */
-static void add_runtime_filter(struct search *search, const struct step *call)
+static bool add_runtime_filter(struct search *search, const struct step *call)
 {
-    const struct step *column = step_of(search->program, call->inputs[0]);
     const struct step *keys = step_of(search->program, call->inputs[1]);
-    if (!column || !keys || column->kind != STEP_LOAD || keys->kind != STEP_SCALAR ||
-        search->count == CONDITIONS_MAX || !search->input->scalars)
-        return;
+    if (!keys || keys->kind != STEP_SCALAR || !search->input->scalars)
+        return false;
     const struct view *filter = &search->input->scalars[keys->number]->columns[0]->view;
-    if (search->takes_runtime_filters && key_filter_drops_nulls(filter))
-        search->out[search->count++] =
-            (struct source_condition){column->number, SOURCE_AMONG, filter};
+    return key_filter_drops_nulls(filter) &&
+           add_test(search, call->inputs[0], SOURCE_AMONG, filter);
 }
 
 /* Such a call makes some rows of its first input null, and none true that was not. */
@@ -65,22 +100,55 @@ static bool only_adds_nulls(const struct step *step)
     return step->kind == STEP_CALL && step->function->only_adds_nulls;
 }
 
-/* Adds what holds wherever `mask` is true. So the search ends at "not" and "or". */
-static void add_conditions(struct search *search, int32_t mask, int depth)
+static bool is_null_test(const struct step *call)
+{
+    return call->function->id == FUNCTION_ISNA || call->function->id == FUNCTION_NOTNA;
+}
+
+static bool add_condition(struct search *search, int32_t mask);
+
+/* One operand of "and" holds by itself, whereas "or" needs both. */
+static bool add_operator(struct search *search, const struct step *call, enum source_comparison how)
+{
+    int32_t first = search->count++;
+    search->out[first] = (struct source_condition){.comparison = how};
+    /* Chains nest to the left, and would use up the room with their operators. */
+    bool has_right = add_condition(search, call->inputs[1]);
+    bool has_left = add_condition(search, call->inputs[0]);
+    if (has_left && has_right)
+        return true;
+    search->count = how == SOURCE_AND ? search->count - 1 : first;
+    memmove(&search->out[first], &search->out[first + 1],
+            (size_t)(search->count - first) * sizeof(*search->out));
+    return search->count > first;
+}
+
+/* Adds a condition that holds wherever `mask` is true. So the search ends at "not". */
+static bool add_condition(struct search *search, int32_t mask)
 {
     const struct step *step = step_of(search->program, mask);
     while (step && only_adds_nulls(step))
         step = step_of(search->program, step->inputs[0]);
-    if (!step || step->kind != STEP_CALL || step->ninputs != 2 || depth == CONDITIONS_MAX)
-        return;
-    if (step->function->id == FUNCTION_AND) {
-        add_conditions(search, step->inputs[0], depth + 1);
-        add_conditions(search, step->inputs[1], depth + 1);
-    } else if (step->function->id == FUNCTION_RUNTIME_FILTER) {
-        add_runtime_filter(search, step);
-    } else {
-        add_comparison(search, step);
-    }
+    if (!step || step->kind != STEP_CALL || search->count == CONDITIONS_MAX ||
+        ++search->nvisits > VISITS_MAX)
+        return false;
+    enum function_id id = step->function->id;
+    if (id == FUNCTION_AND)
+        return add_operator(search, step, SOURCE_AND);
+    if (id == FUNCTION_EQ || function_compares_order(step->function))
+        return add_comparison(search, step);
+    if (!search->hides_no_error)
+        return false;
+    if (id == FUNCTION_OR)
+        return add_operator(search, step, SOURCE_OR);
+    if (id == FUNCTION_ISIN)
+        return add_membership(search, step);
+    if (id == FUNCTION_RUNTIME_FILTER)
+        return add_runtime_filter(search, step);
+    if (is_null_test(step))
+        return add_test(search, step->inputs[0],
+                        id == FUNCTION_ISNA ? SOURCE_NULL : SOURCE_NOT_NULL, NULL);
+    return step->function == function_find("str.startswith") && add_prefix(search, step);
 }
 
 static bool is_within(const struct program *program, int32_t domain, int32_t outer)
@@ -100,31 +168,33 @@ static bool filters_all_sinks(const struct program *program, int32_t domain)
     return true;
 }
 
-/* The optimizer adds runtime filters, so they must not hide the error of a call upstream. */
+/* Only comparisons may skip the rows in which a call upstream could fail. */
 static bool has_only_predicates_before(const struct program *program, int32_t domain)
 {
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
         if (step->kind == STEP_CALL && !is_within(program, step->domain, domain) &&
-            !step_is_safe_predicate(step) && !only_adds_nulls(step))
+            !step_is_safe_predicate(step) && !is_null_test(step) && !only_adds_nulls(step))
             return false;
     }
     return true;
 }
 
-static bool makes_categories_before(const struct program *program, int32_t domain)
+/* Whether a step before the filter makes categories, or numbers the rows of an earlier filter. */
+static bool needs_dropped_rows(const struct program *program, int32_t domain)
 {
     for (size_t i = 0; i < program->steps.count; i++) {
         const struct step *step = &program_steps(program)[i];
-        if (step->kind == STEP_CALL && program_type(program, step->out) == DK_CATEGORY &&
+        bool makes_categories =
+            step->kind == STEP_CALL && program_type(program, step->out) == DK_CATEGORY;
+        if ((makes_categories || (step->kind == STEP_NUMBER && step->domain)) &&
             !is_within(program, step->domain, domain))
             return true;
     }
     return false;
 }
 
-/* The words of a category are those of all rows. */
-static bool has_categories(const struct program *program, const struct source *source)
+bool skip_reads_categories(const struct program *program, const struct source *source)
 {
     for (size_t i = 0; i < program->loads.count; i++) {
         if (source->type->column(source, vector_int(&program->loads, i), NULL) == DK_CATEGORY)
@@ -139,14 +209,15 @@ int32_t skip_conditions(const struct program *program, const struct pass_input *
     const struct source *source = input->source;
     struct search search = {.program = program, .input = input, .out = out};
     const struct step *steps = program_steps(program);
-    if (!source->type->skip || has_categories(program, source))
+    if (!source->type->skip)
         return 0;
     /* A filter is only left after a join if the join has to see all rows. */
     for (size_t i = 0; i < program->steps.count && steps[i].kind != STEP_PROBE; i++) {
         if (steps[i].kind == STEP_SELECT && filters_all_sinks(program, steps[i].domain) &&
-            !makes_categories_before(program, steps[i].domain)) {
-            search.takes_runtime_filters = has_only_predicates_before(program, steps[i].domain);
-            add_conditions(&search, steps[i].inputs[0], 0);
+            !needs_dropped_rows(program, steps[i].domain)) {
+            search.hides_no_error = has_only_predicates_before(program, steps[i].domain);
+            if (search.hides_no_error || !skip_reads_categories(program, source))
+                add_condition(&search, steps[i].inputs[0]);
         }
     }
     return search.count;

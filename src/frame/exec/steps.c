@@ -373,11 +373,15 @@ static dk_status read_all(struct reading *reading, int32_t ncolumns, const dk_ta
     return DK_OK;
 }
 
-/* A scan that has no rows has nothing to read them from. */
+/* A scan that has no rows has nothing to read them from. One that has skipped rows has their
+ * categories. */
 static dk_status show_no_rows(struct morsel *morsel, const struct domain *domain, dk_error *err)
 {
     for (int32_t i = domain->first_load; i < domain->first_load + domain->nloads; i++) {
-        if (vec_reset(&morsel->loads[i], 0) != DK_OK)
+        if (morsel->first_row && morsel->loads[i].type == DK_CATEGORY && !morsel->strips.of_loads)
+            DK_TRY(morsel->input->source->type->load(morsel->scan, i, 1, NULL, 0, &morsel->loads[i],
+                                                     err));
+        else if (vec_reset(&morsel->loads[i], 0) != DK_OK)
             return error_nomem(err);
         morsel->seen[i] = vec_view(&morsel->loads[i]);
     }

@@ -6,6 +6,7 @@
 #include "io/parquet/convert.h"
 #include "io/parquet/logical_values.h"
 #include "io/parquet/spark_calendar.h"
+#include "io/parquet/statistics_trust.h"
 
 /* -1, 0 or 1 as the value is less than the literal, perhaps equal, or greater. Whole numbers that
  * doubles cannot tell apart are perhaps equal. */
@@ -98,20 +99,58 @@ static bool may_be_among(const struct parquet_element *element, dk_type type,
         filter, &(struct view){.type = type_plain(type), .nrows = 2, .data = bounds});
 }
 
+/* A binary search of the ascending members for one between the bounds. */
+static bool may_be_member(const struct parquet_element *element, dk_type type,
+                          struct parquet_bytes min, struct parquet_bytes max,
+                          const struct view *members)
+{
+    int64_t low = 0, high = members->nrows;
+    while (low < high) {
+        int64_t middle = low + (high - low) / 2;
+        const struct view member = view_slice(members, middle, 1);
+        if (compare_bound(element, type, min, &member) > 0)
+            low = middle + 1;
+        else if (compare_bound(element, type, max, &member) < 0)
+            high = middle;
+        else
+            return true;
+    }
+    return false;
+}
+
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes min, struct parquet_bytes max,
                         const struct source_condition *condition)
 {
+    const struct view *literal = condition->literal;
     /* Such bounds still show that the column is wide, but are not those of the rebased values. */
-    if (parquet_needs_rebase(element, min))
+    if (!literal || parquet_needs_rebase(element, min))
         return true;
     if (condition->comparison == SOURCE_AMONG)
-        return may_be_among(element, type, min, max, condition->literal);
-    int least = compare_bound(element, type, min, condition->literal);
-    int greatest = compare_bound(element, type, max, condition->literal);
-    if (condition->comparison != SOURCE_GREATER && least > 0)
-        return false;
-    return condition->comparison == SOURCE_LESS || greatest >= 0;
+        return may_be_among(element, type, min, max, literal);
+    if (condition->comparison == SOURCE_LESS)
+        return compare_bound(element, type, min, literal) <= 0;
+    if (condition->comparison == SOURCE_GREATER)
+        return compare_bound(element, type, max, literal) >= 0;
+    if (condition->comparison == SOURCE_PREFIX && min.nbytes > word_at(literal, 0).nbytes)
+        min.nbytes = word_at(literal, 0).nbytes;
+    return may_be_member(element, type, min, max, literal);
+}
+
+bool parquet_chunk_may_fulfil(uint32_t writer_faults, const struct parquet_element *element,
+                              dk_type type, const struct parquet_chunk *chunk,
+                              const struct source_condition *condition)
+{
+    int64_t nvalues = 0;
+    if (condition->comparison != SOURCE_NULL)
+        return parquet_may_fulfil(element, type, chunk->statistics.min, chunk->statistics.max,
+                                  condition);
+    /* Null counts leave out a NaT that is stored as a number. Floats may be stored as integers. */
+    bool is_counted =
+        type == DK_TEXT || type == DK_BOOL || type_is_integer(type) || type_is_float(type);
+    return !is_counted ||
+           !parquet_trust_count(writer_faults, element, chunk->nvalues, chunk, &nvalues) ||
+           nvalues < chunk->nvalues;
 }
 
 /* ---- bounds as values ---- */

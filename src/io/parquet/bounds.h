@@ -2,8 +2,8 @@
 #ifndef IO_PARQUET_BOUNDS_H
 #define IO_PARQUET_BOUNDS_H
 
+#include "io/conditions.h"
 #include "io/parquet/footer.h"
-#include "io/source.h"
 
 /* Gives a bound as a value of `type`, which is no text; false: it cannot be one. */
 bool parquet_read_bound(const struct parquet_element *element, dk_type type,
@@ -13,6 +13,10 @@ bool parquet_read_bound(const struct parquet_element *element, dk_type type,
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes min, struct parquet_bytes max,
                         const struct source_condition *condition);
+/* The same for the rows of a chunk, whose null count is used too. */
+bool parquet_chunk_may_fulfil(uint32_t writer_faults, const struct parquet_element *element,
+                              dk_type type, const struct parquet_chunk *chunk,
+                              const struct source_condition *condition);
 
 /* Gives two rows of the vec's type, the least and the greatest value of a chunk. False: its
  * statistics may be other values, or there is no memory. */

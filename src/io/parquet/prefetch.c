@@ -33,22 +33,29 @@ static const struct parquet_field *field_of(const struct walk *walk, int32_t num
                : NULL;
 }
 
+struct walked_group {
+    const struct walk *walk;
+    const struct parquet_group *group;
+};
+
+static int64_t excluded_by(void *self, const struct source_condition *condition)
+{
+    const struct walked_group *at = self;
+    const struct parquet_prefetch *prefetch = at->walk->prefetch;
+    const struct parquet_field *field = field_of(at->walk, condition->column);
+    dk_type type = prefetch->source->columns[prefetch->columns[condition->column]].type;
+    if (!field || field->is_nested || field->element->meaning == MEANS_NOTHING ||
+        field->element->meaning == MEANS_OTHER || !parquet_converts(field->element, type) ||
+        parquet_chunk_may_fulfil(at->walk->footer->writer_faults, field->element, type,
+                                 &at->group->chunks[field->chunk], condition))
+        return 0;
+    return at->group->nrows;
+}
+
 static bool is_excluded(const struct walk *walk, const struct parquet_group *group)
 {
-    const struct parquet_prefetch *prefetch = walk->prefetch;
-    for (int32_t i = 0; i < prefetch->nconditions; i++) {
-        const struct source_condition *condition = &prefetch->conditions[i];
-        const struct parquet_field *field = field_of(walk, condition->column);
-        if (!field || field->is_nested || field->element->meaning == MEANS_NOTHING ||
-            field->element->meaning == MEANS_OTHER)
-            continue;
-        dk_type type = prefetch->source->columns[prefetch->columns[condition->column]].type;
-        const struct parquet_statistics *statistics = &group->chunks[field->chunk].statistics;
-        if (parquet_converts(field->element, type) &&
-            !parquet_may_fulfil(field->element, type, statistics->min, statistics->max, condition))
-            return true;
-    }
-    return false;
+    return conditions_count_excluded(walk->prefetch->conditions, walk->prefetch->nconditions,
+                                     excluded_by, &(struct walked_group){walk, group}) > 0;
 }
 
 /* Returns the bytes that it has added. */
@@ -61,12 +68,16 @@ static int64_t add_range(struct walk *walk, int64_t begin, int64_t nbytes, int64
     return range ? nbytes : 0;
 }
 
+/* Of an excluded row group, the scan reads only the categories. */
 static int64_t add_group(struct walk *walk, const struct parquet_group *group)
 {
     const struct parquet_prefetch *prefetch = walk->prefetch;
     const struct parquet_footer *footer = walk->footer;
     int64_t nbytes = 0;
+    bool is_skipped = is_excluded(walk, group);
     for (int32_t i = 0; i < prefetch->ncolumns; i++) {
+        if (is_skipped && prefetch->source->columns[prefetch->columns[i]].type != DK_CATEGORY)
+            continue;
         const struct parquet_field *field = field_of(walk, i);
         bool is_last = field == footer->fields + footer->nfields - 1;
         int32_t end = !field ? 0 : is_last ? footer->nchunks : field[1].chunk;
@@ -91,9 +102,10 @@ static int64_t plan_batch(struct walk *walk)
     walk->is_shared = false;
     for (; has_group(walk) && nbytes < BATCH_NBYTES; walk->group++) {
         const struct parquet_group *group = &walk->footer->groups[walk->group];
-        if (!group->nrows || is_excluded(walk, group))
+        int64_t nadded = group->nrows ? add_group(walk, group) : 0;
+        if (!nadded)
             continue;
-        nbytes += add_group(walk, group);
+        nbytes += nadded;
         walk->is_shared |=
             group->first_row < walk->begin || group->first_row + group->nrows > walk->end;
     }

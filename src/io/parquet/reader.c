@@ -106,15 +106,18 @@ static dk_status cut_levels(struct parquet_reader *reader, struct parquet_bytes 
     return DK_OK;
 }
 
+static bool has_codes(const struct parquet_page *page)
+{
+    return page->encoding == ENCODING_DICTIONARY || page->encoding == ENCODING_PLAIN_DICTIONARY;
+}
+
 static dk_status load_page(struct parquet_reader *reader, dk_error *err)
 {
     const struct parquet_page *page = &reader->page;
-    bool is_coded =
-        page->encoding == ENCODING_DICTIONARY || page->encoding == ENCODING_PLAIN_DICTIONARY;
     struct parquet_bytes bytes = {0};
     if (reader->is_loaded)
         return DK_OK;
-    if (is_coded)
+    if (has_codes(page))
         DK_TRY(parquet_dictionary_read(reader, err));
     DK_TRY(parquet_pages_load(&reader->pages, page, &bytes, err));
     DK_TRY(cut_levels(reader, &bytes, err));
@@ -598,6 +601,31 @@ dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first
     column_unref(codes->dictionary);
     codes->dictionary = column_ref(reader->dictionary.column);
     return DK_OK;
+}
+
+/* A dictionary-encoded page has no categories but those of the dictionary, so it stays closed. */
+static dk_status add_page_categories(struct parquet_reader *reader, int64_t end,
+                                     struct vec *scratch, dk_error *err)
+{
+    DK_TRY(find_page(reader, err));
+    int64_t nrows = reader->left < end - reader->row ? reader->left : end - reader->row;
+    if (!has_codes(&reader->page))
+        return parquet_reader_load(reader, reader->row, NULL,
+                                   nrows < PARQUET_BATCH ? nrows : PARQUET_BATCH, scratch, err);
+    DK_TRY(parquet_dictionary_read(reader, err));
+    return skip_rows(reader, nrows, err);
+}
+
+dk_status parquet_reader_add_categories(struct parquet_reader *reader, int64_t first, int64_t end,
+                                        dk_error *err)
+{
+    struct vec scratch;
+    vec_init(&scratch, reader->memory, DK_CATEGORY);
+    dk_status status = skip_rows(reader, first - reader->row, err);
+    while (status == DK_OK && reader->row < end)
+        status = add_page_categories(reader, end, &scratch, err);
+    vec_deinit(&scratch);
+    return status;
 }
 
 /* ---- the leaves of nested columns ---- */

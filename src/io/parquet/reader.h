@@ -86,6 +86,9 @@ dk_status parquet_reader_load_codes(struct parquet_reader *reader, int64_t first
 /* Puts all `nrows` rows from `first` on behind those that `out` has, which has no categories. */
 dk_status parquet_reader_append(struct parquet_reader *reader, int64_t first, int64_t nrows,
                                 struct vec *out, dk_error *err) DK_NODISCARD;
+/* Adds the categories that loading the rows from `first` to before `end` would add. */
+dk_status parquet_reader_add_categories(struct parquet_reader *reader, int64_t first, int64_t end,
+                                        dk_error *err) DK_NODISCARD;
 
 /* ---- for the leaves of nested columns ---- */
 

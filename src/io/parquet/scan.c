@@ -44,6 +44,9 @@ struct parquet_scan {
     int32_t indexed;
     struct vec last; /* the label before the batch, where they have to ascend */
     struct parquet_prefetch prefetch;
+    bool has_categories;   /* some column takes them from the file's rows */
+    dk_status skip_status; /* a failure of skip(), which next() reports */
+    dk_error skip_error;
 };
 
 /* ---- opening ---- */
@@ -69,6 +72,11 @@ static dk_status open_nested(const struct parquet_scan *scan, const struct parqu
     return status;
 }
 
+static bool reads_categories(const struct parquet_reader *reader)
+{
+    return reader->element && reader->type == DK_CATEGORY;
+}
+
 static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err)
 {
     const struct parquet_column *column = &scan->source->columns[scan->columns[i]];
@@ -89,6 +97,7 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
         field = NULL;
     parquet_reader_init(reader, scan->source->memory, column->name, column->type,
                         column->nested ? NULL : field);
+    scan->has_categories |= reads_categories(reader);
     reader->refuses_far_dates = column->is_narrow;
     reader->pages.input = scan->input;
     reader->pages.path = scan->file->path;
@@ -223,36 +232,30 @@ int64_t parquet_scan_nbytes(const struct source_scan *self)
 
 /* ---- rows ---- */
 
-/* Whether a row of the group may fulfil all conditions. */
-static bool may_fulfil(const struct parquet_scan *scan, const struct parquet_group *group,
-                       const struct source_condition *conditions, int32_t count)
+static int64_t excluded_by_statistics(void *self, const struct source_condition *condition)
 {
-    for (int32_t i = 0; i < count; i++) {
-        const struct parquet_reader *reader = &scan->readers[conditions[i].column];
-        if (!reader->element)
-            continue;
-        const struct parquet_statistics *statistics = &group->chunks[reader->place].statistics;
-        if (!parquet_may_fulfil(reader->element, reader->type, statistics->min, statistics->max,
-                                &conditions[i]))
-            return false;
-    }
-    return true;
+    const struct parquet_scan *scan = self;
+    const struct parquet_group *group = &scan->footer->groups[scan->group];
+    const struct parquet_reader *reader = &scan->readers[condition->column];
+    if (!reader->element ||
+        parquet_chunk_may_fulfil(scan->footer->writer_faults, reader->element, reader->type,
+                                 &group->chunks[reader->place], condition))
+        return 0;
+    return group->first_row + group->nrows - scan->row;
 }
 
-/* Whether a group may have all values that are asked for. */
-static bool may_have_all(struct parquet_scan *scan, const struct parquet_group *group,
-                         const struct source_condition *conditions, int32_t count)
+/* Lists are left out, as each value costs two reads. */
+static int64_t excluded_by_bloom_filter(void *self, const struct source_condition *condition)
 {
-    for (int32_t i = 0; i < count; i++) {
-        const struct parquet_reader *reader = &scan->readers[conditions[i].column];
-        if (conditions[i].comparison == SOURCE_EQUAL && reader->element &&
-            !type_is_logical(reader->type) &&
-            !parquet_may_have(scan->input, reader->element, &group->chunks[reader->place],
-                              conditions[i].literal))
-            return false;
-    }
-    scan->asked = scan->group;
-    return true;
+    const struct parquet_scan *scan = self;
+    const struct parquet_group *group = &scan->footer->groups[scan->group];
+    const struct parquet_reader *reader = &scan->readers[condition->column];
+    if (condition->comparison != SOURCE_EQUAL || condition->literal->nrows != 1 ||
+        !reader->element || type_is_logical(reader->type) ||
+        parquet_may_have(scan->input, reader->element, &group->chunks[reader->place],
+                         condition->literal))
+        return 0;
+    return group->first_row + group->nrows - scan->row;
 }
 
 /* The pages of a column in the group at hand; NULL: they are not known. */
@@ -276,49 +279,35 @@ static const struct parquet_index *find_pages(struct parquet_scan *scan, int32_t
     return pages->pages.count ? pages : NULL;
 }
 
-/* The next row that may fulfil all conditions, as far as the pages tell; at most the group's end.
- */
-static int64_t pass_pages(struct parquet_scan *scan, const struct parquet_group *group,
-                          const struct source_condition *conditions, int32_t count)
+static int64_t excluded_by_page(void *self, const struct source_condition *condition)
 {
+    struct parquet_scan *scan = self;
+    const struct parquet_group *group = &scan->footer->groups[scan->group];
+    const struct parquet_reader *reader = &scan->readers[condition->column];
+    const struct parquet_index *pages =
+        condition->comparison == SOURCE_NULL ? NULL : find_pages(scan, condition->column, group);
+    if (!pages)
+        return 0;
     int64_t row = scan->row - group->first_row;
-    parquet_prefetch_group(&scan->prefetch, scan->group);
-    for (int32_t i = 0; i < count && row < group->nrows; i++) {
-        const struct parquet_reader *reader = &scan->readers[conditions[i].column];
-        const struct parquet_index *pages = find_pages(scan, conditions[i].column, group);
-        if (!pages)
-            continue;
-        const struct parquet_indexed_page *page = parquet_index_find(pages, row);
-        if (!page->is_missing && parquet_may_fulfil(reader->element, reader->type, page->least,
-                                                    page->greatest, &conditions[i]))
-            continue;
-        row = parquet_index_end(pages, page, group->nrows);
-        i = -1; /* all are asked again */
-    }
-    return group->first_row + row;
+    const struct parquet_indexed_page *page = parquet_index_find(pages, row);
+    if (!page->is_missing &&
+        parquet_may_fulfil(reader->element, reader->type, page->least, page->greatest, condition))
+        return 0;
+    return parquet_index_end(pages, page, group->nrows) - row;
 }
 
-int64_t parquet_scan_skip(struct source_scan *self, const struct source_condition *conditions,
-                          int32_t count)
+/* Counts from the next row, within its row group. The cheapest tests come first. */
+static int64_t count_excluded(struct parquet_scan *scan, const struct source_condition *conditions,
+                              int32_t count)
 {
-    struct parquet_scan *scan = (struct parquet_scan *)self;
-    int64_t first = scan->row;
-    scan->prefetch.conditions = conditions;
-    scan->prefetch.nconditions = count;
-    while (scan->footer && scan->row < scan->end) {
-        const struct parquet_group *group = &scan->footer->groups[scan->group];
-        int64_t end = group->first_row + group->nrows, next = end;
-        if (scan->row < end &&
-            (scan->asked == scan->group || (may_fulfil(scan, group, conditions, count) &&
-                                            may_have_all(scan, group, conditions, count))))
-            next = pass_pages(scan, group, conditions, count);
-        if (scan->row < end && next == scan->row)
-            break;
-        scan->row = next < scan->end ? next : scan->end;
-        if (next == end && scan->row < scan->end)
-            scan->group++;
-    }
-    return parquet_count_live(&scan->file->deleted, first, scan->row);
+    int64_t nrows = 0;
+    if (scan->asked != scan->group &&
+        ((nrows = conditions_count_excluded(conditions, count, excluded_by_statistics, scan)) ||
+         (nrows = conditions_count_excluded(conditions, count, excluded_by_bloom_filter, scan))))
+        return nrows;
+    scan->asked = scan->group;
+    parquet_prefetch_group(&scan->prefetch, scan->group);
+    return conditions_count_excluded(conditions, count, excluded_by_page, scan);
 }
 
 /* The group that the next row is in. */
@@ -369,8 +358,9 @@ dk_status parquet_scan_next(struct source_scan *self, int64_t max_rows, int64_t 
                             dk_error *err)
 {
     struct parquet_scan *scan = (struct parquet_scan *)self;
-    (void)err;
     *nrows = 0;
+    if (scan->skip_status != DK_OK)
+        return error_set(err, scan->skip_status, "%s", scan->skip_error.message);
     scan->batch = scan->row;
     while (!*nrows && max_rows > 0 && scan->row < scan->end)
         *nrows = begin_batch(scan, max_rows);
@@ -656,4 +646,45 @@ dk_status parquet_scan_append(struct source_scan *self, int32_t column, int64_t 
     if (is_first && vec->type == DK_TEXT && reserve_texts(vec) != DK_OK)
         return error_nomem(err);
     return DK_OK;
+}
+
+/* ---- skipping ---- */
+
+/* A filter keeps the categories of the rows that it drops, as in pandas. */
+static dk_status add_skipped_categories(struct parquet_scan *scan, int64_t end, dk_error *err)
+{
+    int64_t first_row = scan->footer->groups[scan->group].first_row;
+    begin_group(scan);
+    for (int32_t i = 0; i < scan->ncolumns; i++) {
+        struct parquet_reader *reader = &scan->readers[i];
+        if (!reads_categories(reader))
+            continue;
+        DK_TRY(take_lane(scan, 0, reader, err));
+        dk_status status =
+            parquet_reader_add_categories(reader, scan->row - first_row, end - first_row, err);
+        DK_TRY(with_place(scan, reader, status, err));
+    }
+    return DK_OK;
+}
+
+int64_t parquet_scan_skip(struct source_scan *self, const struct source_condition *conditions,
+                          int32_t count)
+{
+    struct parquet_scan *scan = (struct parquet_scan *)self;
+    int64_t first = scan->row;
+    if (scan->has_categories && scan->file->deleted.count) /* deleted rows must add none */
+        return 0;
+    scan->prefetch.conditions = conditions;
+    scan->prefetch.nconditions = count;
+    while (scan->footer && scan->row < scan->end && scan->skip_status == DK_OK) {
+        find_next_group(scan);
+        int64_t next = scan->row + count_excluded(scan, conditions, count);
+        if (next == scan->row)
+            break;
+        next = next < scan->end ? next : scan->end;
+        if (scan->has_categories)
+            scan->skip_status = add_skipped_categories(scan, next, &scan->skip_error);
+        scan->row = next;
+    }
+    return parquet_count_live(&scan->file->deleted, first, scan->row);
 }

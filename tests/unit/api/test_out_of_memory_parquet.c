@@ -155,6 +155,16 @@ static dk_status skipping_pages(dk_context *dk, struct trial *trial)
     return compute_checked(dk_filter(frame, above), check_last_page, NULL);
 }
 
+static dk_status skipping_categories(dk_context *dk, struct trial *trial)
+{
+    const char *path = flat;
+    const dk_parquet_options options = {.columns = DK_NAMES("count", "name"),
+                                        .categories = DK_NAMES("name")};
+    dk_frame frame = dk_read_parquet(dk, (dk_names){&path, 1}, &options);
+    (void)trial;
+    return compute_rows(dk_filter(frame, dk_isna(dk_col(frame, "count"))), 0);
+}
+
 /* The strings stay codes in a function, behind a filter and as the key of groups. */
 static dk_status using_codes(dk_context *dk, struct trial *trial)
 {
@@ -208,6 +218,7 @@ static const struct scenario scenarios[] = {
     {"finding_divisions", finding_divisions},
     {"reading_a_summary", reading_a_summary},
     {"skipping_pages", skipping_pages},
+    {"skipping_categories", skipping_categories},
     {"using_codes", using_codes},
     {"splitting_a_scan", splitting_a_scan},
     {"using_statistics", using_statistics},
