@@ -198,8 +198,10 @@ def test_concat_holds_no_whole_partition(folder: Path) -> None:
 
 
 @pytest.mark.parametrize("query", [
-    lambda a, b: dd.concat([a, b]).rename_axis("row"), lambda a, b: dd.concat([a, b, a]), lambda a, b: dd.concat([b[b.k > 2], b, a]),
-    lambda a, b: dd.concat([a, b]).query("k > 2").reset_index(), lambda a, b: dd.concat([a, b]).assign(m=lambda x: x.id - x.id.max()),
+    lambda a, b: dd.concat([a, b]).rename_axis("row"), lambda a, b: dd.concat([a, b, a]),
+    lambda a, b: dd.concat([b[b.k > 2], b, a]),
+    lambda a, b: dd.concat([a, b]).query("k > 2").reset_index(),
+    lambda a, b: dd.concat([a, b]).assign(m=lambda x: x.id - x.id.max()),
     lambda a, b: dd.concat([a, b[["k"]]]).assign(row=lambda x: x.index)])
 def test_chunks_pass_through_concat(query: Any, folder: Path) -> None:
     rows = query(FILES["parquet"](folder), dd.read_feather(folder / "rows.feather"))

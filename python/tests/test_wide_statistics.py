@@ -9,7 +9,8 @@ import cdask.dataframe as dd
 @pytest.mark.parametrize("options", [{}, {"include": "all"}, {"exclude": "float64"}, {"percentiles": [0.1, 0.5]}])
 def test_describe_asks_pandas_for_one_column_of_each_dtype(monkeypatch, options):
     dtypes = ["float64", "int32", "Int64", "bool"]
-    frame = pd.DataFrame({f"c{i}": pd.Series(np.arange(5) * i).astype(dtypes[i % 4]) for i in range(12)}).rename_axis(columns="name")
+    frame = pd.DataFrame({f"c{i}": pd.Series(np.arange(5) * i).astype(dtypes[i % 4]) for i in range(12)})
+    frame.columns.name = "name"
     wanted, widths, describe = frame.describe(**options), [], pd.DataFrame.describe
 
     def counted(self, *args, **kwargs):

@@ -1,7 +1,7 @@
 /* Every allocation fails once while the last pass of a stream pauses, resumes and is abandoned. */
 #include "out_of_memory.h"
 
-enum { NROWS = 150000, NMATCHES = 400, NLINES = 36000 };
+enum { NROWS = 150000, NMATCHES = 400, NLINES = 70000 };
 
 /* `k` is 0, and `x` counts the rows. */
 static dk_status make_rows(dk_context *dk, int64_t nrows, dk_frame *out)
