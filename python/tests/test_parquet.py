@@ -483,8 +483,9 @@ def test_skipped_groups(tmp_path: Path) -> None:
                        (df.when < pd.Timestamp("2024-06-01"), frame.when < pd.Timestamp("2024-06-01"))):
         pd.testing.assert_frame_equal(df[mask].compute(), frame[rows])
         assert df[mask].a.sum().compute() == frame[rows].a.sum()
+    assert len(df[(df.a < 100) | (df.a > 600)].compute()) == 499
     with pytest.raises(ValueError, match="row 400"):
-        df[(df.a < 100) | (df.a > 600)].compute()
+        df[(df.a < 100) | (df.a > 450)].compute()
 
 
 @pytest.mark.parametrize("has_index", [True, False])

@@ -131,8 +131,8 @@ def test_more_alternatives_than_a_scan_takes(tmp_path):
 def test_skipped_rows_keep_their_categories(tmp_path, options, wanted):
     path = tmp_path / "rows.parquet"
     kinds = [None if 48 <= i < 80 else f"kind {i // 2 * 37 % 101}" for i in range(NROWS)]
-    parquet.write_table(pa.table({"n": range(NROWS), "kind": kinds}), path, row_group_size=24, write_batch_size=8, data_page_size=1,
-                        write_page_index=True, **options)
+    parquet.write_table(pa.table({"n": range(NROWS), "kind": kinds}), path, row_group_size=24, write_batch_size=8,
+                        data_page_size=1, write_page_index=True, **options)
     df = dd.read_parquet(path, categories=["kind"], split_row_groups=False)
     rows, unskipped = df[df.n.isin(wanted)], df[(df.n % NROWS).isin(wanted)]
     assert skipped_rows(rows) == NROWS - 8 * sum(n >= 0 for n in wanted) and not skipped_rows(unskipped)

@@ -301,6 +301,9 @@ static int64_t count_excluded(struct parquet_scan *scan, const struct source_con
                               int32_t count)
 {
     int64_t nrows = 0;
+    /* Pruning leaves a partition one row, which is not worth a read from the file. */
+    if (scan->end - scan->begin == 1)
+        return conditions_count_excluded(conditions, count, excluded_by_statistics, scan);
     if (scan->asked != scan->group &&
         ((nrows = conditions_count_excluded(conditions, count, excluded_by_statistics, scan)) ||
          (nrows = conditions_count_excluded(conditions, count, excluded_by_bloom_filter, scan))))
