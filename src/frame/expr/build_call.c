@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/expr/build_list.h"
 #include "frame/expr/logical.h"
@@ -108,7 +109,9 @@ static int by_name(const void *a, const void *b)
 static bool has_columns_of(dk_frame a, dk_frame b)
 {
     for (int32_t i = 0; i < b.expression->ncolumns; i++) {
-        if (column_find(a, b.expression->names[i]) < 0)
+        const char *name = b.expression->names[i];
+        bool is_in_place = i < a.expression->ncolumns && label_equal(a.expression->names[i], name);
+        if (!is_in_place && column_find(a, name) < 0)
             return false;
     }
     return true;

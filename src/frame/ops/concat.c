@@ -81,13 +81,7 @@ struct concat {
  * called. */
 static int32_t find_in(const struct concat *concat, int32_t frame, int32_t column)
 {
-    const struct dk_expression *own = concat->frames[frame].expression;
-    if (concat->are_series)
-        return 0;
-    /* Most frames have the same columns in the same order. */
-    if (column < own->ncolumns && label_equal(own->names[column], concat->names[column]))
-        return column;
-    return column_find(concat->frames[frame], concat->names[column]);
+    return concat->are_series ? 0 : column_find(concat->frames[frame], concat->names[column]);
 }
 
 static bool is_wanted(const struct concat *concat, const char *name)

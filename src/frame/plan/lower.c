@@ -91,9 +91,9 @@ static struct sink *sink_at(const struct lowering *lowering, struct place place)
     return program_sink(lowering_pass(lowering, place.pass)->program, (size_t)place.sink);
 }
 
-/* A wide frame has thousands of aggregates, so their positions are in a hash map. Kinds from
- * 1 on keep them apart from the registers in it. */
-enum position_kind { OF_VALUE = 1, OF_SPEC };
+/* A wide frame has thousands of aggregates and sinks, so their positions are in a hash map. Kinds
+ * from 1 on keep them apart from the registers in it. */
+enum position_kind { OF_VALUE = 1, OF_SPEC, OF_FIRST_SINK };
 
 static uint64_t position_key(enum position_kind kind, struct place owner)
 {
@@ -158,11 +158,29 @@ static bool same_collection(const struct sink *a, const struct sink *b)
     return true;
 }
 
+/* `*start` gets the first sink that may equal this one, which is about to be added otherwise. */
+static dk_status find_first_candidate(struct lowering *lowering, int32_t pass,
+                                      const struct sink *sink, int32_t *start)
+{
+    const struct program *program = lowering_pass(lowering, pass)->program;
+    const struct col *const *columns = program->registers.data;
+    *start = 0;
+    if (!sink->registers.count)
+        return DK_OK;
+    const struct col *first = columns[vector_int(&sink->registers, 0)];
+    uint64_t key = position_key(OF_FIRST_SINK, (struct place){.pass = pass});
+    if ((*start = known_position(lowering, first, key)) >= 0)
+        return DK_OK;
+    *start = (int32_t)program->sinks.count;
+    return note_position(lowering, first, key, *start);
+}
+
+/* Searches from `place->sink` on. */
 static bool find_collection(const struct lowering *lowering, const struct sink *sink,
                             struct place *place)
 {
     const struct program *program = lowering_pass(lowering, place->pass)->program;
-    for (size_t i = 0; i < program->sinks.count; i++) {
+    for (size_t i = (size_t)place->sink; i < program->sinks.count; i++) {
         if (!same_collection(program_sink(program, i), sink))
             continue;
         place->sink = (int32_t)i;
@@ -193,6 +211,8 @@ static dk_status collect(struct lowering *lowering, const struct rowset *rows,
     dk_status status = collect_into(lowering, rows, columns, names, ncolumns, place->pass, &sink);
     if (status == DK_OK && what != COLLECT_VALUES)
         status = collect_index(lowering, place->pass, rows, &sink);
+    if (status == DK_OK)
+        status = find_first_candidate(lowering, place->pass, &sink, &place->sink);
     bool is_new = status == DK_OK && !find_collection(lowering, &sink, place);
     if (is_new)
         status = add_sink(lowering, place, &sink);
