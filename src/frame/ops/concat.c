@@ -70,6 +70,7 @@ struct concat {
     const dk_concat_options *options;
     struct arena arena;
     bool are_series;
+    bool are_alike; /* each frame has exactly `names`, in their order */
     const char **names;
     dk_type *types;
     int32_t ncolumns;
@@ -81,6 +82,8 @@ struct concat {
  * called. */
 static int32_t find_in(const struct concat *concat, int32_t frame, int32_t column)
 {
+    if (concat->are_alike)
+        return column;
     return concat->are_series ? 0 : column_find(concat->frames[frame], concat->names[column]);
 }
 
@@ -109,6 +112,18 @@ static const char *name_of_series(const struct concat *concat)
     return name;
 }
 
+static bool have_same_names(const struct concat *concat)
+{
+    bool same = true;
+    for (int32_t i = 0; same && i < concat->count; i++) {
+        const struct dk_expression *frame = concat->frames[i].expression;
+        same = frame->ncolumns == concat->ncolumns;
+        for (int32_t k = 0; same && k < frame->ncolumns; k++)
+            same = label_equal(frame->names[k], concat->names[k]);
+    }
+    return same;
+}
+
 static dk_status find_names(struct concat *concat, dk_error *err)
 {
     size_t room = 1;
@@ -128,6 +143,7 @@ static dk_status find_names(struct concat *concat, dk_error *err)
                 concat->names[concat->ncolumns++] = frame->names[k];
         }
     }
+    concat->are_alike = have_same_names(concat);
     return DK_OK;
 }
 
