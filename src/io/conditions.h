@@ -5,12 +5,6 @@
 
 #include "io/source.h"
 
-#define SOURCE_PREFIX   (SOURCE_AMONG + 1) /* the string begins with the literal */
-#define SOURCE_NULL     (SOURCE_AMONG + 2) /* the null tests have no literal */
-#define SOURCE_NOT_NULL (SOURCE_AMONG + 3)
-#define SOURCE_AND      (SOURCE_AMONG + 4) /* the operators have no column either */
-#define SOURCE_OR       (SOURCE_AMONG + 5)
-
 /* How many of the next rows are known to fail a condition on one column. */
 typedef int64_t condition_test(void *self, const struct source_condition *condition);
 

@@ -24,13 +24,23 @@ struct source_scan; /* whatever the source's open() makes */
 
 /* What a value is compared with: less (or equal), greater (or equal), equal, or among the keys of a
  * runtime filter (column/kernels/join/key_filter.h). */
-enum source_comparison { SOURCE_LESS, SOURCE_GREATER, SOURCE_EQUAL, SOURCE_AMONG };
+enum source_comparison {
+    SOURCE_LESS,    /* or equal */
+    SOURCE_GREATER, /* or equal */
+    SOURCE_EQUAL,   /* to any row of the literal, whose rows ascend */
+    SOURCE_AMONG,   /* the keys of a runtime filter (column/kernels/join/key_filter.h) */
+    SOURCE_PREFIX,  /* the string begins with the literal */
+    SOURCE_NULL,    /* the null tests have no literal */
+    SOURCE_NOT_NULL,
+    SOURCE_AND, /* the operators have no column either (conditions.h) */
+    SOURCE_OR
+};
 
 /* What holds in all rows that are needed. */
 struct source_condition {
     int32_t column; /* of those that the scan was opened for */
     enum source_comparison comparison;
-    const struct view *literal; /* one row */
+    const struct view *literal;
 };
 
 /* A scan that has not begun: the arguments of its open() and skip(). */
