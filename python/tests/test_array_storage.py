@@ -99,6 +99,13 @@ def test_regions_and_stored_results(zarr):
         assert stored.sum().compute() == 48 == (array[:] == 1).sum() == array[4:12, 6:12].sum()
 
 
+@pytest.mark.parametrize("layout", ["zstd", "shards", "transposed"])
+def test_threads_that_write_parts_of_one_chunk_lose_none(zarr, layout):
+    array, values = create(zarr, {}, layout), VALUES[8:16, :12]
+    da.from_array(values, chunks=(1, 8)).store(array, lock=False, scheduler=cdask.threaded.get, num_workers=4)
+    np.testing.assert_array_equal(array[:8, :12], values)
+
+
 def packed_dataset():
     xr = pytest.importorskip("xarray")
     data = xr.Dataset({"rain": (("day", "place"), np.where(VALUES > 900, np.nan, VALUES.astype("f8") / 4))})
