@@ -19,7 +19,7 @@ def client():
 def in_tasks(function, *args):
     def of_block(block, *args):
         return np.array([function(*args)])
-    return da.ones(2, chunks=1).map_blocks(of_block, *args, name="in-tasks", meta=np.empty(0, int)).compute().tolist()
+    return da.ones(2, chunks=1).map_blocks(of_block, *args, name=function.__name__, meta=np.empty(0, int)).compute().tolist()
 
 
 def test_dasks_assertion_finds_the_persisted_chunks(client):
