@@ -119,6 +119,23 @@ def test_other_layouts(calls):
             assert_as_numpy(lazy, rtol=1e-5)
 
 
+LAID_OUT = {
+    "grid": lambda x: da.meshgrid(da.arange(40), da.arange(50))[1] * 2 + 1,
+    "transposed": lambda x: x.T * 2 + 1,
+    "sum of repeats": lambda x: da.nansum(da.broadcast_to(x[..., :1], x.shape), 0),
+    "isin": lambda x: da.isin(x.T, [99, 100]),
+    "median": lambda x: da.median(x.T, 1),
+    "quantiles": lambda x: da.quantile(x.T, [0.1, 0.4], 1),
+    "selection": lambda x: x.rechunk({2: 10}).T[[0, 2, 5, 11, 14]]}
+
+
+@pytest.mark.parametrize("name", LAID_OUT)
+def test_functions_get_chunks_in_numpys_layout(name, calls):
+    """view() and compiled code rely on it."""
+    lazy = LAID_OUT[name](one_chunk(field("i4")))
+    assert_as_numpy(lazy.map_blocks(lambda block: block.ravel("K").reshape(block.shape), dtype=lazy.dtype))
+
+
 def test_the_setting_and_unknown_versions(calls, monkeypatch):
     lazy = (one_chunk(field()) * 2 + 1).sum(0)
     with cdask.config.set({"array.kernels": False}):

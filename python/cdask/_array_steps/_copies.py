@@ -39,5 +39,5 @@ def aggregate(original: Any, blocks: Any) -> Any:
 def concatenate_shuffled(original: Any, blocks: Any, sorter: Any, axis: int) -> Any:
     """The pieces of a group are mostly in order already."""
     if all(type(one) is np.ndarray for one in blocks) and (sorter[1][1:] > sorter[1][:-1]).all():
-        return np.concatenate(blocks, axis=axis)
+        return np.ascontiguousarray(np.concatenate(blocks, axis=axis))
     return original(blocks, sorter, axis)

@@ -100,4 +100,4 @@ def isin(original: Any, x: Any, candidates: Any, *, assume_unique: bool = False)
     def matches(tile: Any) -> Any:
         return functools.reduce(operator.ior, (tile == one for one in possible))
 
-    return Tiled(matches, [x], x.shape).whole().reshape(x.shape + (1,) * candidates.ndim)
+    return np.ascontiguousarray(Tiled(matches, [x], x.shape).whole()).reshape(x.shape + (1,) * candidates.ndim)

@@ -33,7 +33,7 @@ def weighted_ends(lower: Any, upper: Any, ranks: Any) -> Any:
 
 
 def interpolated(x: Tiled, axes: Sequence[int], quantiles: Sequence[float], skip_nan: bool, formula: Formula) -> Partials:
-    """A result for each quantile."""
+    """A result for each quantile, in C order as from NumPy."""
     floats, length = exact_floats(x.dtype), math.prod(x.shape[axis] for axis in axes)
     require(len(quantiles) <= SELECTIONS_MAX or length <= DASK_SORTS_UP_TO)
 
@@ -47,7 +47,7 @@ def interpolated(x: Tiled, axes: Sequence[int], quantiles: Sequence[float], skip
             result[counts < length] = np.nan
         return results
 
-    return x.in_tiles().reduce(axes, kernel)
+    return [np.ascontiguousarray(one) for one in x.in_tiles().reduce(axes, kernel)]
 
 
 def warn_of_empty_slices(original: Any, result: Any, *args: Any) -> None:

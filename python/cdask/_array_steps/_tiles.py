@@ -30,10 +30,11 @@ def is_large(x: Any) -> bool:
 
 
 def memory_order(x: Any) -> tuple[int, ...]:
-    """Its axes by descending strides."""
+    """Its axes by descending strides. One along which it repeats its values keeps its place."""
     if x.flags.c_contiguous:
         return tuple(range(x.ndim))
-    return tuple(sorted(range(x.ndim), key=lambda axis: -abs(x.strides[axis]) or -math.inf))
+    strided = iter(sorted(range(x.ndim), key=lambda axis: -abs(x.strides[axis])))
+    return tuple([next(strided) if stride else axis for axis, stride in enumerate(x.strides)])
 
 
 def pairwise(boxes: Sequence[Box], reduce: Callable[[Box], Partials], merge: Any) -> Partials:
@@ -49,13 +50,15 @@ class Tiled:
     Boxes, tiles and `lengths` have their axes in memory order. Arguments and results have them as the caller does."""
 
     def __init__(self, function: Callable[..., Any] | None, arrays: Sequence[Any], shape: tuple[int, ...]) -> None:
-        orders = {memory_order(one) for one in arrays if one.shape == shape}
-        self.order = orders.pop() if len(orders) == 1 else tuple(range(len(shape)))
+        sample = arrays[0]
+        if function:  # a corner shows NumPy's type and layout, on which view() and compiled code rely
+            with np.errstate(all="ignore"):
+                sample = function(*[one[(slice(2),) * len(shape)] for one in arrays])
+        self.dtype, self.order = sample.dtype, memory_order(sample)
         self.positions = [self.order.index(axis) for axis in range(len(shape))]
         self.function, self.shape, self.ndim = function, shape, len(shape)
         self.arrays = [one.transpose(self.order) for one in arrays]
         self.lengths = tuple([shape[axis] for axis in self.order])
-        self.dtype = (function(*[one[:0] for one in arrays]) if function else arrays[0]).dtype
 
     def in_tiles(self) -> Tiled:
         """The same, but reduce() cuts even a plain array, for a kernel that has large temporary arrays."""
