@@ -1,6 +1,7 @@
 """Divides a computation between the engine and Dask. README.md explains the steps."""
 from __future__ import annotations
 
+import dataclasses
 import uuid
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -73,6 +74,8 @@ class Plan:
         self.writes = any(class_of(node).startswith("io.parquet.ToParquet") for node in nodes)
         self.answers: dict[Any, bool] = {}
         self.values: dict[str, Any] = {}  # of the nodes that have been computed at once
+        self.tasks: dict[Any, Any] = {}  # of the other native nodes
+        self.names: dict[str, str] = {}  # in the keys of their partitions
         self.native_roots: list[Native | None] = []
         self.has_failed = False
 
@@ -100,8 +103,8 @@ class Plan:
     def whole(self, roots: Sequence[Any], is_optimized: bool) -> Sequence[Any] | None:
         """None: Dask has to compute a part."""
         def choose(translator: Translator) -> Leaves:
-            leaves = [(root, native) for root in roots if (native := translator.natives.get(root._name))
-                      and native.pays and native.is_exact]
+            leaves = [(root, dataclasses.replace(native, bounds=single(native.lazy))) for root in roots
+                      if (native := translator.natives.get(root._name)) and native.pays and native.is_exact]
             return leaves if len(leaves) == len(roots) else []
 
         leaves = self.settle(roots, is_optimized, choose, lambda node: not self.place.needs_graph)
@@ -110,9 +113,7 @@ class Plan:
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
         if not self.place.needs_graph:
             return [self.values[root._name] for root in roots]
-        tasks, names = self.native_tasks([one.with_columns(one.lazy, bounds=single(one.lazy), meta=one.meta) for _,
-                                          one in leaves])
-        return [self.collection(tasks, root, (None, None), [(name, 0)]) for root, name in zip(roots, names, strict=True)]
+        return [self.collection(self.tasks, root, (None, None), [(self.names[root._name], 0)]) for root in roots]
 
     def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
@@ -138,10 +139,9 @@ class Plan:
                 "only Dask's tasks give its partitions, index or categories" if leaves else _rules.NO_GAIN]
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
-        tasks = self.leaf_tasks(leaves)
+        tasks = dict(self.tasks)
         for node in inputs_first(roots, lambda node: node._name in natives):
-            if node._name not in natives:
-                tasks.update(node._layer())
+            tasks.update(self.leaf_tasks(node) if node._name in natives else node._layer())
         tasks |= convert_legacy_graph(tasks)  # which drops futures
         return [self.collection(tasks, root, root.divisions, root.__dask_keys__()) for root in roots]
 
@@ -158,6 +158,7 @@ class Plan:
                 found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
                                 **self.place.options) if doubts or wanted else ()
                 if not any(answers := list(map(np.any, found[:len(doubts)]))):
+                    self.plan_tasks([(node, native) for node, native in leaves if node._name not in wanted])
                     self.values = {name: finished(value, native.meta, False)
                                    for (name, native), value in zip(wanted.items(), found[len(doubts):], strict=True)}
                     return leaves
@@ -168,25 +169,20 @@ class Plan:
                 self.answers.update((key, True) for key, answer in zip(doubts, answers, strict=True) if answer)
         return []
 
-    @staticmethod
-    def native_tasks(natives: Sequence[Native]) -> tuple[dict[Any, Any], list[str]]:
-        """Also the name in the keys of each one's partitions."""
+    def plan_tasks(self, leaves: Leaves) -> None:
         tasks: dict[Any, Any] = {}
-        names = []
-        with planned_together([native.lazy for native in natives]):
-            for native in natives:
-                graph, name = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED,
-                                        bounds=native.bounds)
+        with planned_together([native.lazy for _, native in leaves]):
+            for node, native in leaves:
+                graph, self.names[node._name] = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED,
+                                                          bounds=native.bounds)
                 tasks.update(dask.utils.ensure_dict(graph))
-                names.append(name)
-        return tasks, names
+        self.tasks = tasks
 
-    def leaf_tasks(self, leaves: Leaves) -> dict[Any, Any]:
-        lazy = [(node, native) for node, native in leaves if node._name not in self.values]
-        tasks, names = self.native_tasks([native for _, native in lazy])
-        for (node, _), name in zip(lazy, names, strict=True):
-            tasks.update((key, Alias(key, (name, key[1]))) for key in node.__dask_keys__())
-        return tasks | {(name, 0): DataNode((name, 0), value) for name, value in self.values.items()}
+    def leaf_tasks(self, node: Any) -> dict[Any, Any]:
+        """They have the keys of Dask's own."""
+        if node._name in self.values:
+            return {key: DataNode(key, self.values[node._name]) for key in node.__dask_keys__()}
+        return {key: Alias(key, (self.names[node._name], key[1])) for key in node.__dask_keys__()}
 
     def collection(self, tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:
         """On a cluster its name is repeatable, so that a second persist() finds the results of the first."""
