@@ -2,7 +2,7 @@
 import pytest
 
 import cdask
-from cdask.distributed import Client, LocalCluster, Security, worker_client
+from cdask.distributed import Client, LocalCluster, Security, wait, worker_client
 
 ONE_WORKER = {"n_workers": 1, "threads_per_worker": 1, "dashboard_address": None}
 
@@ -30,6 +30,8 @@ def test_given_certificates(package):
         assert cluster.dashboard_link.startswith("https://")
         with Client(cluster) as one, Client(cluster.scheduler_address, security=cluster.security) as other:
             assert one.scheduler.identity()["address"] == other.scheduler.address == cluster.scheduler_address
+        with Client(cluster.scheduler_address, security=security) as client:
+            assert client.status == "running"
 
 
 @pytest.mark.parametrize("options, problem, text", [({"security": True, "protocol": "tcp"}, ValueError, "has no encryption"),
@@ -39,7 +41,9 @@ def test_never_without_encryption(options, problem, text):
         LocalCluster(**options)
 
 
-@pytest.mark.parametrize("connect", [Client, lambda cluster: Client(cluster.scheduler_address)], ids=["object", "address"])
+@pytest.mark.parametrize("connect", [Client, lambda cluster: Client(cluster.scheduler_address.removeprefix("tcp://")),
+                                     lambda cluster: Client(cluster.scheduler_address.replace("127.0.0.1", "localhost"))],
+                         ids=["object", "address", "name"])
 def test_computations_are_local_after_close(connect):
     cluster = LocalCluster(n_workers=0, dashboard_address=None)
     with connect(cluster) as client:
@@ -48,7 +52,19 @@ def test_computations_are_local_after_close(connect):
         assert cdask.delayed(abs)(-1).compute() == 1
 
 
+def test_futures_keep_their_outcomes_after_close():
+    with LocalCluster(processes=False, **ONE_WORKER) as cluster:
+        client = Client(cluster.scheduler_address)
+        name, good, bad = client.id, client.submit(abs, -1), client.submit(int, "x")
+        wait([good, bad])
+    assert (client.id, good.status, bad.status, type(bad.exception())) == (name, "finished", "error", ValueError)
+    with pytest.raises(OSError):
+        client.scheduler_info()
+    client.shutdown()
+
+
 def test_configured_certificates():
+    pytest.importorskip("cryptography")
     security = Security.temporary()
     files = {f"distributed.comm.tls.{key}": security.tls_ca_file
              for key in ("ca-file", "client.cert", "scheduler.cert", "worker.cert")}

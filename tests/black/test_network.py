@@ -109,11 +109,13 @@ def test_more_peers_than_descriptors(folder, tmp_path):
     assert not [line for worker in cluster.processes for line in worker.lines if "open files" in line]
 
 
-def test_a_thousand_peers(tmp_path):
+def test_a_thousand_peers(tmp_path, request):
     """All ask one worker at once. As workers do, they keep their connections unless it says otherwise."""
     import psutil
     from distributed.comm import connect
-    resource.setrlimit(resource.RLIMIT_NOFILE, 2 * resource.getrlimit(resource.RLIMIT_NOFILE)[1:])  # for the peers
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    request.addfinalizer(lambda: resource.setrlimit(resource.RLIMIT_NOFILE, limits))
+    resource.setrlimit(resource.RLIMIT_NOFILE, 2 * limits[1:])  # for the peers
 
     async def ask(address, process):
         comm = await connect(address, timeout=300, handshake_overrides={"cdask-worker": True})

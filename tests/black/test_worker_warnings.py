@@ -9,7 +9,7 @@ from test_recovery import until
 
 import cdask
 import cdask.dataframe as dd
-from cdask.distributed import Client, warn
+from cdask.distributed import Client, LocalCluster, fire_and_forget, warn
 
 
 @pytest.fixture(scope="module")
@@ -62,6 +62,20 @@ def test_in_the_background_and_not_to_others(client, tmp_path):
         until(lambda: len(caught) == 4)
         client.log_event("end", "over")
         assert events.get(timeout=60)[1] == "over" and len(kept.compute(scheduler=client)) == 200
+
+
+def test_nobody_waits_or_the_client_closes():
+    def complain(count):
+        for number in range(count):
+            warnings.warn(f"{number} of {count}", stacklevel=1)
+
+    with LocalCluster(n_workers=0, threads_per_worker=1, dashboard_address=None) as cluster, recording() as caught:
+        with Client(cluster) as local:
+            fire_and_forget(local.submit(complain, 1))
+            cluster.scale(1)
+            until(lambda: "0 of 1" in [str(one.message) for one in caught])
+            local.submit(complain, 300).result()
+        assert sum(str(one.message).endswith("of 300") for one in caught) == 300
 
 
 def test_of_python(capfd):

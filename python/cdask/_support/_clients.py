@@ -24,7 +24,7 @@ def default_client() -> Any:
 def open_current_client() -> Any:
     """The client of the ``with`` block around the caller, or None."""
     client = current_client.get()
-    return client if client is not None and client._handle else None
+    return client if client is not None and client._handle and not client._is_disconnected else None
 
 
 def newest_default() -> Any:

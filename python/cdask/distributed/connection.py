@@ -29,9 +29,11 @@ from .gathering import direct_of
 from .handles import ClientHandle
 from .opened import end_with_interpreter, lock
 from .scheduler_view import SchedulerOfClient
-from .security import Security, of_local_clusters, tls_fields
+from .security import Security, in_files, of_local_clusters, tls_fields
 from .shown import dashboard_link
 from .timeouts import as_every_kind
+
+LAST_EVENTS_SECONDS = 5  # a handler of events may be waiting for the thread that closes its client
 
 log = logging.getLogger("distributed.client")
 _synced = contextvars.ContextVar("synced", default=None)  # the client whose sync() runs the caller
@@ -52,6 +54,8 @@ def address_in(path, timeout):
 class Connection:
     """How a client is opened, closed, and talks to its scheduler."""
 
+    _is_disconnected = False
+
     # Opening and closing
 
     def _start(self):
@@ -66,7 +70,8 @@ class Connection:
         if is_local and (self._own_cluster or not isinstance(self._security, (Security, dict))):
             self._security = of_local_clusters.get(self._address)
         try:
-            self._handle = self._connect()
+            self._security = in_files(self._security)
+            self._handle, self._is_disconnected = self._connect(), False
         except BaseException:
             self._end_cluster()
             raise
@@ -123,10 +128,39 @@ class Connection:
             for_dask.withdraw(self)
             for future in list(self._futures):
                 future.release()
+            self._disconnect(handle)
             self._end_watch(handle)
-            _abi.dk_client_disconnect(handle)
         self._callbacks.close()
         self._end_cluster()
+
+    def _disconnect(self, handle):
+        """Also waits until the tasks' warnings and prints that have arrived are shown."""
+        with lock:
+            if self._is_disconnected:
+                return
+            self._is_disconnected = True
+        handlers, thread = self.__dict__.get("_event_handlers", {}), self.__dict__.get("_event_thread")
+        for topic, handler in list(handlers.items()):
+            if handler is not said.HANDLERS.get(topic):  # the user's may need the connection
+                handlers[topic] = None
+        _abi.dk_client_disconnect(handle)
+        if thread is not None and thread is not threading.current_thread():
+            thread.join(LAST_EVENTS_SECONDS)
+
+    def _leave_scheduler(self, address):
+        """Disconnects if the scheduler at `address` is this client's. Unlike after close(), futures keep their outcomes."""
+        handle = self._handle
+        if handle and _context.is_open() and self._has_scheduler(address):
+            self._is_default = False
+            for_dask.withdraw(self)
+            self._disconnect(handle)
+
+    def _has_scheduler(self, address):
+        """The client may know its host by another name."""
+        with contextlib.suppress(OSError, ValueError):  # it is not connected
+            return self.address == address or (self.address.rpartition(":")[2] == address.rpartition(":")[2]
+                                               and self._identity(self._timeout)["address"] == address)
+        return False
 
     def _end_cluster(self):
         if self._own_cluster:
@@ -355,7 +389,7 @@ class Connection:
     @property
     def scheduler(self):
         """A view of the scheduler, with `address` and `identity()`. It is None while the client is not open, as in Dask."""
-        return SchedulerOfClient(self) if self._handle else None
+        return SchedulerOfClient(self) if self._handle and not self._is_disconnected else None
 
     @property
     def status(self):

@@ -19,7 +19,7 @@ from .._support._sizes import parse_bytes
 from . import local_settings, local_workers
 from .adaptive import Adaptive
 from .local_workers import Processes, Threads
-from .opened import close_clients_of, closers, default_client, end_with_interpreter
+from .opened import closers, default_client, disconnect_clients_of, end_with_interpreter
 from .security import for_local_cluster, is_owner_only, of_local_clusters, tls_fields, worker_options
 from .shown import bytes_text, dashboard_link, page_of
 from .worker import Worker
@@ -420,7 +420,7 @@ class LocalCluster:
             group.end()
 
     def close(self, timeout=None):
-        """Stops the workers and the scheduler, and closes their clients in this process. Further calls do nothing.
+        """Stops the workers and the scheduler, and disconnects their clients in this process. Further calls do nothing.
 
         Parameters
         ----------
@@ -438,7 +438,7 @@ class LocalCluster:
 
     def _close_with_clients(self):
         if self._handle and self._owner == os.getpid():
-            close_clients_of(self.scheduler_address)
+            disconnect_clients_of(self.scheduler_address)
         self._close()
 
     def _close(self):

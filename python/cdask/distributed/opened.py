@@ -55,7 +55,7 @@ def client_for(address=None, timeout=None):
     address = address or running.scheduler_address
     with lock:
         for client in open_clients:
-            if client._address == address:
+            if client._address == address and not client._is_disconnected:
                 return client
         client = task_clients.get(address)
         if client is None or not client._handle:
@@ -67,11 +67,10 @@ def client_for(address=None, timeout=None):
     return client
 
 
-def close_clients_of(address):
+def disconnect_clients_of(address):
     """Their scheduler is about to close, after which computations should not go to them."""
     for client in list(open_clients):
-        if client._address == address:
-            client._close()
+        client._leave_scheduler(address)
 
 
 @functools.cache

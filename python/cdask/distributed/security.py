@@ -90,6 +90,13 @@ def with_files(arguments: dict[str, Any]) -> Security:
     return made
 
 
+def in_files(security: Any) -> Any:
+    """The library reads certificates from files, and Dask's temporary ones are strings. Anything else is returned as it is."""
+    given = security if isinstance(security, dict) else {name: getattr(security, name, None)
+                                                         for name in (*FILES, "require_encryption")}
+    return with_files(given) if any(isinstance(value, str) and "\n" in value for value in given.values()) else security
+
+
 def configured_files() -> dict[str, Any]:
     """The settings under distributed.comm.tls, as arguments of Security."""
     keys = ("ca-file", *(f"{role}.{file}" for role in ROLES for file in ("cert", "key")))
@@ -112,7 +119,7 @@ def for_local_cluster(security: Any, protocol: str | None) -> Security | None:
         return Security.temporary()
     if not isinstance(security, dict) and not hasattr(security, "tls_ca_file"):
         raise TypeError(f"security must be True, a Security or a dict, got {type(security).__name__}")
-    made = security if isinstance(security, Security) else with_files(
+    made: Security = in_files(security) if isinstance(security, Security) else with_files(
         security if isinstance(security, dict) else {name: getattr(security, name) for name in FILES})
     if missing := [name for name in FILES if not name.endswith("_key") and not getattr(made, name)]:
         raise ValueError(f"security= lacks {', '.join(missing)}; security=True makes temporary certificates")

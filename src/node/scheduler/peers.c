@@ -161,7 +161,8 @@ static bool take_message(struct peer *peer, const struct wire_value *message,
     return status != DK_ENOTSUP;
 }
 
-/* A task's warning goes only to the clients that wait for it. False: it is another event. */
+/* A task's warning goes only to the clients that wait for it. False: it is for all subscribers, as
+ * other events are, and the warnings of fire-and-forget tasks. */
 static bool forward_warning(struct scheduler_node *node, const struct wire_value *message)
 {
     const struct wire_value *key = wire_find(message, "key"), *warning = wire_find(message, "msg");
@@ -174,13 +175,16 @@ static bool forward_warning(struct scheduler_node *node, const struct wire_value
                                   {wire_text("topic"), wire_text("warn")},
                                   {wire_text("event"), wire_array(items, 2)}};
     struct wire_value event = wire_map(fields, 3);
+    bool is_told = false;
     for (uint32_t id = 0; wanted.nbytes && id < node->client_peers.count; id++) {
         struct peer *client = scheduler_peer_of_client(node, id);
-        if (client && sched_is_wanted(node->sched, wanted, id) &&
-            stream_push(&client->stream, &event, NULL) != DK_OK)
+        if (!client || !sched_is_wanted(node->sched, wanted, id))
+            continue;
+        is_told = true;
+        if (stream_push(&client->stream, &event, NULL) != DK_OK)
             comm_close(client->stream.comm);
     }
-    return true;
+    return is_told || !wanted.nbytes;
 }
 
 static void on_worker_message(void *self, const struct wire_value *message)
