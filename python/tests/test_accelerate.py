@@ -81,6 +81,12 @@ def test_the_data_decide_the_dtype_after_a_left_join(folder, keys, dtype):
     assert computed(program).dtype == dtype
 
 
+def test_gaps_in_a_source_and_after_a_join(folder):
+    def program():
+        return SOURCES["one parquet"](folder)[["id"]].merge(SOURCES["gaps"](folder)[["id", "n", "k"]], on="id", how="left")
+    check(program, NATIVE, is_ordered=False)
+
+
 def test_a_lambda_is_translated_and_reads_its_variables_late(folder):
     names = {"Oslo": "north"}
     made = SOURCES["csv"](folder).city.apply(lambda city: names.get(city, "?"), meta=("other", "int64"))

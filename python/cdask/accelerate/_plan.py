@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import uuid
 from collections.abc import Callable, Sequence
 from typing import Any
@@ -23,7 +24,7 @@ from ._dtypes import finished
 from ._nodes import Aggregated, from_tasks
 from ._report import Entry
 from ._schedulers import Place
-from ._translator import Index, Native, Order, Translator, class_of, inputs_first, single
+from ._translator import Doubt, Index, Native, Order, Translator, class_of, inputs_first, single
 
 Leaves = list[tuple[Any, Native]]  # the topmost native nodes
 
@@ -66,13 +67,13 @@ class Plan:
     """Errors of Dask's own optimizer pass through, since it may have run the program's functions."""
 
     def __init__(self, collections: Sequence[Any], place: Place, entry: Entry) -> None:
-        self.collections, self.place, self.entry = collections, place, entry
+        self.place, self.entry = place, entry
         self.roots = [one.expr for one in collections]
         nodes = list(inputs_first(self.roots))
         _rules.check_sources(nodes)
         self.may_skip_optimizer = _rules.may_skip_optimizer(nodes)
         self.writes = any(class_of(node).startswith("io.parquet.ToParquet") for node in nodes)
-        self.answers: dict[Any, bool] = {}
+        self.confirmed: set[Doubt] = set()
         self.values: dict[str, Any] = {}  # of the nodes that have been computed at once
         self.tasks: dict[Any, Any] = {}  # of the other native nodes
         self.names: dict[str, str] = {}  # in the keys of their partitions
@@ -89,7 +90,7 @@ class Plan:
     def partitions(self, is_method: bool) -> Sequence[Any]:
         """For each collection one with the same partitions. A method optimizes its dataframe alone, which merges fewer files."""
         roots = [optimize_until(self.roots[0], "tuned-logical")] if is_method else self.tuned(self.roots)
-        return self.mixed(roots, Translator(roots, self.answers, True))
+        return self.mixed(roots, Translator(roots, self.confirmed, True))
 
     def note_persisted(self, collections: Sequence[Any]) -> None:
         for collection, native in zip(collections, self.native_roots, strict=False):
@@ -150,9 +151,9 @@ class Plan:
         """Translates until the chosen nodes have no doubts left. Those that are wanted now are computed in the same pass as the
         doubts. This runs no function of the program's and writes nothing, so Dask can take over if it fails."""
         while not self.has_failed:
-            self.translator = Translator(roots, self.answers, is_optimized)
+            self.translator = Translator(roots, self.confirmed, is_optimized)
             leaves = choose(self.translator)
-            doubts = {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.answers}
+            doubts = {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.confirmed}
             wanted = {node._name: native for node, native in leaves if is_wanted_now(node)}
             try:
                 found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
@@ -165,8 +166,9 @@ class Plan:
             except Exception as problem:
                 self.entry.reasons.append(reason_of(problem))
                 self.has_failed = True
-            else:  # the others may change with these
-                self.answers.update((key, True) for key, answer in zip(doubts, answers, strict=True) if answer)
+            else:  # the doubts of later nodes rest on a wrong answer
+                true = list(itertools.compress(doubts, answers))
+                self.confirmed.update(doubt for doubt in true if doubt.node == true[0].node)
         return []
 
     def plan_tasks(self, leaves: Leaves) -> None:

@@ -6,7 +6,7 @@ import enum
 import uuid
 import warnings
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 import pandas as pd
 
@@ -35,6 +35,14 @@ class Order(enum.IntEnum):
     OTHER = enum.auto()
 
 
+class Doubt(NamedTuple):
+    """Names a call of Translator.occurs()."""
+
+    node: str
+    is_optimized: bool
+    number: int
+
+
 @dataclasses.dataclass
 class Native:
     """A node as a lazy object of cdask's, which has the same rows and values."""
@@ -49,7 +57,7 @@ class Native:
     # The translator adds what the inputs have:
     pays: bool = False  # a step gains more than it costs to convert pandas objects
     has_mixed_dtypes: bool = False  # Dask has integers in some partitions of a column that has floats here
-    doubts: dict[Any, Any] = dataclasses.field(default_factory=dict)  # see Translator.occurs()
+    doubts: dict[Doubt, Any] = dataclasses.field(default_factory=dict)  # masks, those of the inputs first
 
     @property
     def is_single(self) -> bool:
@@ -130,10 +138,10 @@ def looks_alike(left: Any, right: Any) -> bool:
 
 
 class Translator:
-    """`answers` are those to the doubts so far. Unless `is_optimized`, Dask would still move filters and merge partitions."""
+    """The `confirmed` doubts are true. Unless `is_optimized`, Dask would still move filters and merge partitions."""
 
-    def __init__(self, roots: Iterable[Any], answers: dict[Any, bool], is_optimized: bool) -> None:
-        self.answers, self.is_optimized = answers, is_optimized
+    def __init__(self, roots: Iterable[Any], confirmed: set[Doubt], is_optimized: bool) -> None:
+        self.confirmed, self.is_optimized = confirmed, is_optimized
         self.natives: dict[str, Native] = {}
         self.reasons: dict[str, str] = {}
         self.consumers: dict[str, list[Any]] = {root._name: [None] for root in roots}
@@ -154,7 +162,7 @@ class Translator:
         function, pays = RULES[class_of(node)]
         self.node = node
         self.used: dict[str, Native] = {}
-        self.doubts: dict[Any, Any] = {}
+        self.doubts: dict[Doubt, Any] = {}
         made = function(self, node)
         if made.meta is None:
             made.meta = self.meta()
@@ -162,11 +170,12 @@ class Translator:
             made.meta = node._meta
         if made.has_rows and not made.is_final:
             made.lazy = matched(made.lazy, made.meta)
-        made.pays, made.doubts = pays, made.doubts | self.doubts
+        made.pays = pays
         for one in self.used.values():
             made.pays |= one.pays
             made.has_mixed_dtypes |= one.has_mixed_dtypes
             made.doubts |= one.doubts
+        made.doubts |= self.doubts
         return made
 
     # ---- for rules ----
@@ -202,12 +211,12 @@ class Translator:
         return type(self.node)(*map(real, self.node.operands))._meta
 
     def occurs(self, mask: Any, *, is_of_result: bool = False) -> bool:
-        """Whether any value of a lazy mask is true, where Dask's dtypes or values depend on that. It is taken to be false until the
-        plan has computed it. If it turns out true, the plan translates again."""
+        """Whether any value of a lazy mask is true, where Dask's dtypes or values depend on that. It is taken to be false until
+        the plan has computed it. If it turns out true, the plan translates again."""
         need(self.is_optimized or is_of_result, "Dask's optimizer decides which rows get here")
-        key = (self.node._name, self.is_optimized, len(self.doubts))
+        key = Doubt(self.node._name, self.is_optimized, len(self.doubts))
         self.doubts[key] = mask
-        return self.answers.get(key, False)
+        return key in self.confirmed
 
     def has_nulls(self, column: Any) -> bool:
         return _abi.dk_frame_column_nulls(column._frame, 0) != _abi.DK_NULLS_NONE and self.occurs(column.isna())

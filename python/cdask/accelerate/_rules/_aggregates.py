@@ -31,7 +31,7 @@ IN_ORDER_OF_ROWS = ("GroupbyAggregation", "NUnique")
 @rule(Aggregated.__module__, "Aggregated")
 def hidden(translator: Translator, node: Any) -> Native:
     """The steps that follow have few rows, and gain nothing."""
-    made = Translator([node.node], translator.answers, True).natives.get(node.node._name)
+    made = Translator([node.node], translator.confirmed, True).natives.get(node.node._name)
     if made is None:
         raise Declined
     return dataclasses.replace(made, bounds=single(made.lazy))
