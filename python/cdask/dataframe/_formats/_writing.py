@@ -72,7 +72,7 @@ def csv_format(rows: Any, given: dict[str, Any], mode: str, first_only: bool, si
     rest = {key: value for key, value in given.items() if value is not None}
     options, compression = text_options("csv", mode, rest.pop("compression", None))
     sep, missing = rest.pop("sep", ","), rest.pop("na_rep", "")
-    header, index = rest.pop("header", True), rest.pop("index", True)
+    header, index = rest.pop("header", "header" not in given), rest.pop("index", "index" not in given)  # None means False
     options.no_index = not index
     is_plain = rest.pop("encoding").lower() in ("utf-8", "utf8") and not rest and compression is None
     is_plain = is_plain and isinstance(sep, str) and len(sep.encode()) == 1 and sep not in "\"\r\n" and isinstance(missing, str)
