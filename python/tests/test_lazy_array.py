@@ -103,3 +103,7 @@ def test_later_assignments_leave_it_alone(lazy):
     (lambda v: v.shape[0].compute(), 5), (lambda v: tuple(v.shape), (5,)), (len, 5)])
 def test_a_wrong_guess_of_the_type_is_corrected(lazy, use, expected):
     assert use(lazy.n.map(lambda n: eval("0.5") if n == 5 else n).values) == expected
+
+
+def test_a_reduction_stays_lazy_after_a_number_of_numpy(lazy):
+    assert (np.float64(7) / lazy.n.values.sum()).compute() == 0.5

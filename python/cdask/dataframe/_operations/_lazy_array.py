@@ -291,6 +291,8 @@ class Array(Delayed):
 
         if any(isinstance(one, Array) for one in options.get("out", ())):
             return NotImplemented
+        if self._rows is None and method == "__call__" and not options and isinstance(inputs[0], np.generic):
+            return derived(delayed(function)(*inputs), function, inputs, lambda _: False)  # as in np.float64(2) * values.sum()
         return getattr(function, method)(*map(computed, inputs), **{name: computed(one) for name, one in options.items()})
 
     @_replay.recorded
