@@ -312,3 +312,51 @@ def test_a_comparison_tells_order_from_values():
     for other in rows.assign(y=rows.y + 1), rows.astype({"k": float}), rows[1:], rows.set_axis(rows.index + 1):
         assert "DIFFERENT" in _compare.verdict(other, rows)
     assert "DIFFERENT" in _compare.verdict(1, 2)
+
+
+@pytest.mark.parametrize("form", [
+    "df.astype({'n': categories(range(-4, 9))}).groupby('n', observed=True).y.sum()",
+    "df.astype({'city': categories(['Pune', 'Oslo', 'Lima'])}).groupby('city', observed=True).y.sum()",
+    "dd.concat([df.city.astype(categories(['Pune', 'Oslo', 'Lima'][::step])) for step in (1, -1)]).cat.codes",
+    "df[['y', 'k']].map_partitions(abs).sum() / df[['y', 'k']].count()",
+    "df.reset_index().rename_axis('row')",
+    "df.drop_duplicates('k', ignore_index=None)",
+    "df.drop_duplicates('n').groupby('n').y.median()",
+    "df.groupby(['city', df.k % 4]).y.median()",
+    "df.groupby('n', sort=True).s.nunique()",
+    "df.groupby('n').y.std(ddof=10)"])
+def test_rare_keys_and_options(folder, form):
+    def program():
+        return eval(form, {"dd": dd, "df": SOURCES["csv"](folder), "categories": pd.CategoricalDtype})
+    with accelerated():
+        found = computed(program)
+    assert_same(found, computed(program))
+
+
+def test_rows_and_their_aggregates_in_one_computation(folder):
+    df = SOURCES["csv"](folder)
+    wanted = df[df.k > 3], df[df.k > 3].k.max(), df.groupby(["k", "s"]).agg({"y": ["sum", "max"]})
+    with accelerated():
+        found = dask.compute(*wanted)
+    for ours, dasks in zip(found, dask.compute(*wanted), strict=True):
+        assert_same(ours, dasks)
+
+
+@pytest.mark.parametrize("method", ["set_index", "sort_values"])
+def test_a_sort_after_an_aggregation_has_the_partitions_of_dask(tmp_path, method):
+    from dask.dataframe.dask_expr._shuffle import divisions_lru
+    df = of_files(tmp_path, *("a\n" + "\n".join(map(str, range(i, 3000, 3))) for i in range(3)))
+
+    def program():
+        divisions_lru.clear()
+        return getattr(df[df.a > df.a.mean()], method)("a").map_partitions(len)
+    check(program, PARTLY)
+
+
+@pytest.mark.parametrize("option", ["index", "header", "na_rep"])
+def test_none_as_an_option_of_to_csv(folder, tmp_path, option):
+    def written():
+        return [pathlib.Path(path).read_bytes() for path in SOURCES["csv"](folder).to_csv(tmp_path / "*.csv", **{option: None})]
+    with accelerated():
+        found = written()
+    assert found == written()

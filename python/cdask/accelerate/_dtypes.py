@@ -122,5 +122,5 @@ def finished(result: Any, meta: Any, renumbers: bool) -> Any:
             if own != dasks or dasks == "category":
                 result.isetitem(i, finished_column(result.iloc[:, i], dasks).array)
         result.columns = meta.columns
-    result.index = pd.RangeIndex(len(result)) if renumbers else finished_index(result.index, meta.index)
+    result.index = pd.RangeIndex(len(result), name=meta.index.name) if renumbers else finished_index(result.index, meta.index)
     return result

@@ -5,6 +5,7 @@ from typing import Any
 
 from dask.base import tokenize
 from dask.dataframe.dask_expr._expr import Expr
+from dask.dataframe.dask_expr._reductions import Reduction
 from dask.dataframe.dask_expr.io import FromGraph
 
 from .._for_dask._dask_api import Alias
@@ -19,11 +20,11 @@ def from_tasks(tasks: Any, meta: Any, divisions: Any, keys: list[Any], name: str
 class Aggregated(Expr):  # type: ignore[misc]
     """Hides a native aggregation with one partition from Dask, which would lower it to steps for each partition of its input."""
 
-    _parameters = ["hidden"]  # noqa: RUF012
+    _parameters = ["hidden", "is_lowered"]  # noqa: RUF012
 
     @classmethod
-    def of(cls, node: Any) -> Aggregated:
-        return cls((node,), _determ_token=tokenize("hidden", node._name))
+    def of(cls, node: Any, is_lowered: bool = False) -> Aggregated:
+        return cls((node,), is_lowered, _determ_token=tokenize("hidden", node._name, is_lowered))
 
     @property
     def node(self) -> Any:
@@ -33,8 +34,12 @@ class Aggregated(Expr):  # type: ignore[misc]
     def _meta(self) -> Any:
         return self.node._meta
 
-    def _divisions(self) -> tuple[None, None]:
-        return None, None
+    def _divisions(self) -> Any:
+        """Those of Dask's reductions beside it, which are their column labels until they are lowered."""
+        return (None, None) if self.is_lowered or not isinstance(self.node, Reduction) else self.node.divisions
+
+    def _lower(self) -> Aggregated | None:
+        return self.of(self.node, is_lowered=True) if self.known_divisions else None
 
     def _layer(self) -> dict[Any, Any]:
         """Dask's own tasks, in case the data turn out to need them."""

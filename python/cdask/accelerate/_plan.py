@@ -12,10 +12,11 @@ import numpy as np
 from dask._expr import _ExprSequence, optimize_until
 from dask.dataframe.dask_expr import new_collection
 from dask.dataframe.dask_expr._reductions import ApplyConcatApply
+from dask.dataframe.dask_expr._shuffle import BaseSetIndexSortValues
 from dask.utils import key_split
 
 from .._computing._collections import compute
-from .._for_dask._dask_api import Alias, DataNode, Expr, convert_legacy_graph
+from .._for_dask._dask_api import Alias, DataNode, Expr, FinalizeCompute, convert_legacy_graph
 from .._on_dask._dask_protocol import planned_together
 from ..dataframe._operations._dask_collections import blocks_of
 from . import _rules
@@ -39,8 +40,15 @@ def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> li
         native = translator.natives.get(node._name)
         return bool(isinstance(node, ApplyConcatApply) and native and native.is_exact and native.pays and native.is_single)
 
+    # Dask seeds and caches the divisions of a sort by the name of its input, which therefore must not change.
+    nodes = list(inputs_first(roots, is_hidden))
+    sorts = [node for node in nodes if class_of(node) == "_quantiles.RepartitionQuantiles"
+             or isinstance(node, BaseSetIndexSortValues) and node._npartitions_input > 1]
+    kept = {node._name for node in inputs_first(sorts)}
     made: dict[str, Any] = {}
-    for node in inputs_first(roots, is_hidden):
+    for node in nodes:
+        if node._name in kept:
+            continue
         if is_hidden(node):
             made[node._name] = Aggregated.of(node)
         elif any(one._name in made for one in node.dependencies()):
@@ -84,12 +92,12 @@ class Plan:
         """For each collection its result, or a collection that gives it."""
         if self.may_skip_optimizer and (made := self.whole(self.roots, is_optimized=False)):
             return made
-        roots = self.tuned([root.finalize_compute() for root in self.roots])
+        roots = self.tuned(FinalizeCompute(_ExprSequence(*self.roots)))
         return self.whole(roots, is_optimized=True) or self.mixed(roots, self.translator)
 
     def partitions(self, is_method: bool) -> Sequence[Any]:
         """For each collection one with the same partitions. A method optimizes its dataframe alone, which merges fewer files."""
-        roots = [optimize_until(self.roots[0], "tuned-logical")] if is_method else self.tuned(self.roots)
+        roots = [optimize_until(self.roots[0], "tuned-logical")] if is_method else self.tuned(_ExprSequence(*self.roots))
         return self.mixed(roots, Translator(roots, self.confirmed, True))
 
     def note_persisted(self, collections: Sequence[Any]) -> None:
@@ -98,8 +106,8 @@ class Plan:
                 _rules.note_persisted(collection.expr, native.meta)
 
     @staticmethod
-    def tuned(roots: Sequence[Any]) -> list[Any]:
-        return list(optimize_until(_ExprSequence(*roots), "tuned-logical").operands)
+    def tuned(sequence: Any) -> list[Any]:
+        return list(optimize_until(sequence, "tuned-logical").operands)
 
     def whole(self, roots: Sequence[Any], is_optimized: bool) -> Sequence[Any] | None:
         """None: Dask has to compute a part."""

@@ -46,6 +46,7 @@ def written_natively(plan: Plan, arguments: dict[str, Any]) -> list[str]:
     options.pop("kwargs", None)
     paths = checked_paths(native, options)
     passed = {name: options[name] for name in ("index", "header", "sep", "na_rep", "single_file") if name in options}
+    need(None not in (passed.get("sep", ""), passed.get("na_rep", "")), "pandas does not take None for its defaults")
     rows, bounds = native.lazy, native.bounds or ()
     if rows.npartitions != len(bounds) - 1:
         rows = concat([rows.partitions[start:end].repartition(npartitions=1) for start, end in itertools.pairwise(bounds)])

@@ -13,7 +13,7 @@ from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._expression._index_levels import levels_of
 from ...dataframe._groups._group_translation import reduced_natively
 from .._declined import Declined, need
-from .._dtypes import dtypes_of, kind_of
+from .._dtypes import dtypes_of, index_dtypes, kind_of
 from .._nodes import Aggregated
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
@@ -88,7 +88,7 @@ def distinct(translator: Translator, node: Any) -> Native:
     lazy = rows.lazy.drop_duplicates(**options)
     made = in_dasks_order(translator, node, lazy, lambda: columns_of(lazy[keys] if lazy.ndim == 2 else lazy),
                           index=rows.with_rows(lazy).index, order=rows.order)
-    if options_of(node, "ignore_index").get("ignore_index", True):
+    if "ignore_index" not in node._parameters or node.ignore_index:
         return made.with_columns(made.lazy.reset_index(drop=True), index=numbering(translator, made))
     return made
 
@@ -107,16 +107,23 @@ def key_of(translator: Translator, rows: Native, given: Any, observed: Any) -> A
     return key
 
 
+def is_plain_key(dtype: Any) -> bool:
+    """Groups in the order of partitions are labelled and sorted by the strings of their categories."""
+    return (not isinstance(dtype, pd.CategoricalDtype)
+            or dtype.categories.inferred_type == "string" and dtype.categories.is_monotonic_increasing)
+
+
 def groups_of(translator: Translator, node: Any, rows: Native) -> tuple[Any, dict[Any, str]]:
     """Also the kind of each column that is aggregated."""
     check_name(node.frame, rows)
     keys = [key_of(translator, rows, one, node.observed) for one in node.by]
+    need("sort" in node._parameters or len(node._by_columns) in (0, len(keys)), "Dask shuffles it by only some of its keys")
     # Dask's mean and variance pass the default None to pandas, which then keeps the group of missing keys.
     dropna = bool(getattr(node, "chunk_kwargs", {}).get("dropna", node.dropna is not False))
     lazy, numbers = rows.lazy, None
     is_sorted = not translator.is_optimized or rows.order is not Order.SAME or "sort" not in node._parameters or bool(node.sort)
     if not is_sorted and type(node).__name__ not in IN_ORDER_OF_ROWS and not (is_sorted := rows.is_single):
-        if rows.bounds is None:
+        if rows.bounds is None or not all(map(is_plain_key, index_dtypes(node._meta.index))):
             raise Declined("the order of its groups follows Dask's partitions")
         lazy, *columns, numbers = with_partition_numbers(rows.bounds, [lazy, *(one for one in keys if isinstance(one, Series))])
         keys = [columns.pop(0) if isinstance(one, Series) else one for one in keys]
@@ -166,7 +173,8 @@ def aggregate_groups(translator: Translator, node: Any) -> Native:
         labels = translator.meta().columns.tolist()
         groups, kinds = groups if labels == list(kinds) else groups[labels], {label: kinds[label] for label in labels}
     check_aggregation(rows, name, set(kinds.values()))
-    need(name != "nunique" or node.dropna is not False, "the option dropna")
+    need(name != "nunique" or node.dropna is not False and not node.sort, "the options dropna and sort")
+    need(options_of(node, "ddof").get("ddof", 1) <= 1, "the option ddof")  # Dask gives infinity for smaller groups
     lazy = getattr(groups, name)(**options_of(node, "ddof"))
     return aggregated(translator, node, lazy.to_frame(node.columns[0]) if lazy.ndim < node._meta.ndim else lazy)
 

@@ -59,6 +59,8 @@ def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[
     if node.npartitions == 1 and not getattr(node, "should_shuffle", False):
         return Native(lazy, single(lazy), **facts)
     if (shuffle := shuffle_of(node)) is None:  # its input is divided by these keys already
+        if (rows := translator.of(node.frame)).order is Order.SAME and not rows.is_single:
+            facts.setdefault("order", Order.OTHER)  # distinct rows keep that of their input
         return Native(lazy, single(lazy, node.npartitions == 1), has_open_numbers=True, **facts)
     if shuffle.npartitions_out > 1:
         columns = keys()[:len(shuffle.partitioning_index) if isinstance(shuffle.partitioning_index, list) else 1]

@@ -166,6 +166,8 @@ def concat(translator: Translator, node: Any) -> Native:
     shapes = [(one.lazy._names(), dtypes_of(one.meta), one.meta.ndim, one.meta.index.dtype, one.meta.index.names)
               for one in parts]
     need(all(shape == shapes[0] for shape in shapes), "its inputs have different columns or dtypes")
+    categories = [[list(dtype.categories) for dtype in dtypes_of(one.meta) if kind_of(dtype) == "c"] for one in parts]
+    need(all(own == categories[0] for own in categories), "its inputs have their categories in different orders")
     lazy, bounds = dd.concat([one.lazy for one in parts]), [0]
     for one in parts:
         bounds += [bounds[-1] + bound for bound in (one.bounds or ())[1:]]
