@@ -13,11 +13,6 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 import numpy as np
-import zarr
-from zarr.abc.store import RangeByteRequest, SuffixByteRequest
-from zarr.core.buffer import cpu, default_buffer_prototype
-from zarr.core.common import concurrent_map
-from zarr.core.sync import sync
 
 from ._kernels import Unsupported, require
 from ._tiles import Box
@@ -71,6 +66,8 @@ def box_of(index: Any, shape: Sequence[int]) -> Box:
 
 
 async def for_each(function: Any, pieces: Sequence[Piece]) -> None:
+    import zarr
+    from zarr.core.common import concurrent_map
     await concurrent_map([(one,) for one in pieces], function, zarr.config.get("async.concurrency"))
 
 
@@ -78,6 +75,7 @@ class Selection:
     """A box of a Zarr array.   Errors: Unsupported."""
 
     def __init__(self, array: Any, index: Any) -> None:
+        from zarr.core.buffer import cpu, default_buffer_prototype
         inner = array._async_array
         self.array, self.config = array, getattr(inner, "config", None) or inner._config
         require(type(inner.codec_pipeline).__module__.startswith("zarr.") and default_buffer_prototype() == cpu.buffer_prototype)
@@ -112,6 +110,7 @@ class Selection:
 
 
 async def fetch(path: Any, byte_range: Any = None) -> Any:
+    from zarr.core.buffer import cpu
     return bytes_in(await path.get(cpu.buffer_prototype, byte_range))
 
 
@@ -121,6 +120,9 @@ def bytes_in(buffer: Any) -> Any:
 
 def fetch_here(path: Any) -> Any:
     """A local file needs no detour through two other threads."""
+    import zarr
+    from zarr.core.buffer import cpu
+    from zarr.core.sync import sync
     if type(path.store) is zarr.storage.LocalStore and hasattr(path, "get_sync"):
         return bytes_in(path.get_sync(prototype=cpu.buffer_prototype))
     return sync(fetch(path))
@@ -134,6 +136,7 @@ class Reader:
 
     def read(self) -> Any:
         """Several chunks are fetched and decoded concurrently, as in zarr-python."""
+        from zarr.core.sync import sync
         first, *others = pieces = self.selection.pieces
         if others or self.index_format:
             sync(for_each(self.read_shard if self.index_format else self.read_chunk, pieces))
@@ -158,6 +161,7 @@ class Reader:
 
     async def read_shard(self, shard: Piece) -> None:
         """One request for a whole shard; else one for its index, and one for each chunk."""
+        from zarr.abc.store import RangeByteRequest, SuffixByteRequest
         assert self.index_format
         path, is_whole, index = self.selection.path_of(shard), self.selection.covers(shard), self.index_format.empty()
         nbytes = index.nbytes + (4 if self.index_format.checksum else 0)
@@ -209,6 +213,7 @@ def may_be_empty(x: Any, fill_value: Any) -> bool:
 
 def encoded(selection: Selection, layout: ChunkFormat, piece: Piece, values: Any) -> Any:
     """None: zarr-python has to merge it with the stored chunk, or to decide whether it is stored at all."""
+    from zarr.core.buffer import cpu
     if not selection.covers(piece) or not selection.config.write_empty_chunks and may_be_empty(values, selection.fill_value):
         return None
     chunk = values
@@ -220,6 +225,7 @@ def encoded(selection: Selection, layout: ChunkFormat, piece: Piece, values: Any
 
 def write_chunks(selection: Selection, x: Any) -> None:
     """Errors: Unsupported, before anything is written."""
+    from zarr.core.sync import sync
     array = selection.array
     layout, index_format = formats_of(array)
     require(not index_format and x.shape == shape_of(selection.box) and x.dtype == array.dtype)

@@ -5,14 +5,11 @@ import struct
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-import numcodecs
 import numpy as np
-from zarr import codecs
 
 from . import _kernels
 from ._kernels import Unsupported, require
 
-COMPRESSORS = numcodecs.Zstd, numcodecs.Blosc, numcodecs.GZip, numcodecs.Zlib
 BLOSC_HEADER = struct.Struct("<4xI4xI")  # the sizes before and after compression
 
 
@@ -31,6 +28,7 @@ class ChunkFormat(NamedTuple):
 
     def decode(self, data: Any, chunk: Any) -> None:
         """Fills a chunk that has this layout.   Errors: ValueError or RuntimeError if `data` are damaged."""
+        import numcodecs
         out = chunk.reshape(-1, order=self.order).view(np.uint8)
         if self.checksum:
             data = np.frombuffer(self.checksum.decode(data), np.uint8)
@@ -54,6 +52,8 @@ class ChunkFormat(NamedTuple):
 
 
 def compressor_of(codec: Any) -> Any:
+    import numcodecs
+    from zarr import codecs
     if type(codec) is codecs.ZstdCodec:
         return numcodecs.Zstd(codec.level, codec.checksum)
     if type(codec) is codecs.GzipCodec:
@@ -70,6 +70,8 @@ def text_of(option: Any) -> Any:
 
 def format_of_codecs(chain: Sequence[Any], shape: tuple[int, ...], dtype: Any) -> ChunkFormat:
     """For format 3."""
+    import numcodecs
+    from zarr import codecs
     serializer, *rest = chain
     checksum = None
     if rest and type(rest[-1]) is codecs.Crc32cCodec and hasattr(numcodecs, "CRC32C"):
@@ -81,10 +83,12 @@ def format_of_codecs(chain: Sequence[Any], shape: tuple[int, ...], dtype: Any) -
 
 def formats_of(array: Any) -> tuple[ChunkFormat, ChunkFormat | None]:
     """That of its chunks, and that of the index of a shard if it has shards."""
+    import numcodecs
+    from zarr import codecs
     metadata = array.metadata
     require(array.dtype.kind in "biufc")
     if metadata.zarr_format == 2:
-        require(not metadata.filters and (metadata.compressor is None or type(metadata.compressor) in COMPRESSORS))
+        require(not metadata.filters and (metadata.compressor is None or type(metadata.compressor) in (numcodecs.Zstd, numcodecs.Blosc, numcodecs.GZip, numcodecs.Zlib)))
         return ChunkFormat(array.chunks, array.dtype, metadata.order, metadata.compressor), None
     if [type(one) for one in metadata.codecs] != [codecs.ShardingCodec]:
         return format_of_codecs(metadata.codecs, array.chunks, array.dtype), None
