@@ -107,3 +107,9 @@ def test_a_wrong_guess_of_the_type_is_corrected(lazy, use, expected):
 
 def test_a_reduction_stays_lazy_after_a_number_of_numpy(lazy):
     assert (np.float64(7) / lazy.n.values.sum()).compute() == 0.5
+
+
+def test_a_scalar_of_numpy_computes_only_elementwise_arrays():
+    values = dd.from_pandas(pd.DataFrame({"a": [1, 2], "b": 3}), npartitions=2).values
+    assert (np.float64(2) * (values[:, 0] + 1)).compute().tolist() == [4, 6]
+    assert type(np.float64(2) * (values.astype(float) + 1)) is np.ndarray

@@ -129,7 +129,9 @@ def array_operator(name: str, is_reflected: bool = False) -> Callable:
             return function(*other, blocks) if is_reflected else function(blocks, *other)
         made = getattr(Delayed, f"__r{name}__" if is_reflected else f"__{name}__")(self, *other)
         operands = (*other, self) if is_reflected else (self, *other)
-        return derived(made, function, operands, functools.partial(is_broadcast_by_row, operands))
+        found = derived(made, function, operands, functools.partial(is_broadcast_by_row, operands))
+        found._is_elementwise = found._rows is not None and all(one._is_elementwise for one in operands if isinstance(one, Array))
+        return found
     return _replay.recorded(method)
 
 
@@ -161,7 +163,8 @@ class Array(Delayed):
     has the values they stay lazy, also after operations that work row by row."""
 
     # What it is like, whose values it has, and the lengths of their partitions. Each is None if it is unknown.
-    __slots__ = ("_example", "_lengths", "_rows")
+    __slots__ = ("_example", "_is_elementwise", "_lengths", "_rows")
+    _is_elementwise: bool  # made by operators and casts alone. A scalar of NumPy on its left computes it; others stay delayed
     _lengths: tuple[int, ...] | None
 
     __add__, __radd__ = array_operator("add"), array_operator("add", is_reflected=True)
@@ -223,7 +226,9 @@ class Array(Delayed):
         -------
         Delayed
         """
-        return array_method(self, "astype", *args, **kwargs)
+        found = array_method(self, "astype", *args, **kwargs)
+        found._is_elementwise = self._is_elementwise and found._rows is not None
+        return found
 
     def beside(self, rows: Any) -> Any:
         """What the array is beside lazy rows: those whose values it has, if they are the same rows."""
@@ -291,7 +296,7 @@ class Array(Delayed):
 
         if any(isinstance(one, Array) for one in options.get("out", ())):
             return NotImplemented
-        if self._rows is None and method == "__call__" and not options and isinstance(inputs[0], np.generic):
+        if not self._is_elementwise and method == "__call__" and not options and isinstance(inputs[0], np.generic):
             return derived(delayed(function)(*inputs), function, inputs, lambda _: False)  # as in np.float64(2) * values.sum()
         return getattr(function, method)(*map(computed, inputs), **{name: computed(one) for name, one in options.items()})
 
@@ -354,11 +359,13 @@ class Shape(Delayed):
 def array_of(rows: Any, method: str, *args: Any, **kwargs: Any) -> Array:
     """What a method of pandas gives for all rows."""
     made, example = delayed(Method(None, method))(rows, *args, **kwargs), getattr(rows._example(), method)(*args, **kwargs)
-    return as_array(made, _replay.snapshot(rows) if method == "to_numpy" else None, example)  # `rows` may be assigned to later
+    found = as_array(made, _replay.snapshot(rows) if method == "to_numpy" else None, example)  # `rows` may be assigned to later
+    found._is_elementwise = True
+    return found
 
 
 def as_array(made: Delayed, rows: Any, example: np.ndarray | None) -> Array:
     found = object.__new__(Array)
     found._handle, found._label, found._nout = made._handle, made._label, made._nout
-    found._rows, found._example, found._lengths = rows, example, None
+    found._rows, found._example, found._lengths, found._is_elementwise = rows, example, None, False
     return found
