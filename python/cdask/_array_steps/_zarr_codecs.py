@@ -88,7 +88,8 @@ def formats_of(array: Any) -> tuple[ChunkFormat, ChunkFormat | None]:
     metadata = array.metadata
     require(array.dtype.kind in "biufc")
     if metadata.zarr_format == 2:
-        require(not metadata.filters and (metadata.compressor is None or type(metadata.compressor) in (numcodecs.Zstd, numcodecs.Blosc, numcodecs.GZip, numcodecs.Zlib)))
+        known = numcodecs.Zstd, numcodecs.Blosc, numcodecs.GZip, numcodecs.Zlib
+        require(not metadata.filters and (metadata.compressor is None or type(metadata.compressor) in known))
         return ChunkFormat(array.chunks, array.dtype, metadata.order, metadata.compressor), None
     if [type(one) for one in metadata.codecs] != [codecs.ShardingCodec]:
         return format_of_codecs(metadata.codecs, array.chunks, array.dtype), None
