@@ -190,3 +190,60 @@ def test_random_functions_give_what_python_gives(tmp_path, in_python):
     assert not wrong, f"{len(wrong)} functions\n" + "\n\n".join(wrong[:12])
     print(f"{counts.count(0)} of {len(SEEDS)} not translated; Python got {sum(in_python)} of {sum(counts)} rows")
     assert counts.count(0) < len(SEEDS) / 2 and 0 < sum(in_python) < sum(counts) / 2
+
+
+def chosen_field(row):
+    name = json.loads(row.j)["name"]
+    return row.get(name, 0) if name else -1
+
+
+@pytest.mark.parametrize("call", [
+    lambda df: df.apply(chosen_field, axis=1),
+    lambda df: df.apply(lambda row: len(row) if json.loads(row.j)["name"] is None else 0, axis=1),
+    lambda df: df.groupby("x").j.agg(lambda s: s[8] if json.loads(s.tolist()[0])["name"] is None else "a")])
+def test_a_branch_on_json_gets_the_whole_row_or_group(call):
+    data = pd.DataFrame({"j": ['{"name": "x"}', '{"name": null}'], "x": [5, 6]}, index=[7, 8])
+    assert_same(call(lazy(data)).compute().sort_index(), call(data))
+
+
+@pytest.mark.parametrize("function", [lambda v: str(v[0]), lambda v: [str(one) for one in v]])
+def test_a_missing_integer_makes_floats_in_all_morsels(function):
+    df = dd.from_pandas(pd.DataFrame({"k": range(17_000), "n": 1}), npartitions=1)
+    collected = lists(df.assign(n=df.n.where(df.k > 0)), "n").repartition(npartitions=1)
+    assert set(map(repr, collected.apply(function).compute())) == {repr(function([one])) for one in (1.0, np.nan)}
+
+
+def streamed(column):
+    return pa.RecordBatchReader.from_stream(column.to_frame()).read_all()[column.name].to_pylist()
+
+
+def test_declared_functions_of_missing_items_can_be_streamed(tmp_path):
+    pq.write_table(pa.table({"tags": [["a"], ["b", None]]}), tmp_path / "a.parquet")
+    tags, df = dd.read_parquet(tmp_path / "a.parquet").tags, lazy()
+    assert streamed(tags.apply(lambda v: v.tolist(), meta=("tags", object))) == [["a"], ["b", None]]
+    collected = lists(df.assign(n=df.n.where(df.n != 7)), "n")
+    assert streamed(collected.apply(lambda v: v[0] > 0, meta=("n", bool))) == [True, False, True]
+
+
+def member_or_none(document):
+    try:
+        return json.loads(document)["a"]
+    except ValueError:
+        return None
+
+
+def test_members_that_are_declared_as_objects_can_be_streamed():
+    documents = lazy(pd.DataFrame({"j": ['{"a": 2}', '{"a": 1}']})).sort_values("j").j
+    assert streamed(documents.apply(member_or_none, meta=("a", object))) == [1, 2]
+
+
+def test_declared_objects_need_no_first_rows():
+    made = lazy(pd.Series(["broken", '{"a": 1}'])).apply(lambda s: json.loads(s)["a"], meta=("a", object))
+    assert made.partitions[1].compute().tolist() == [1]
+
+
+def test_lists_of_nullable_strings_have_the_dtype_of_untranslated_ones():
+    column = lazy(pd.Series(["a b", None, "c", "d"], dtype="string"))
+    with cdask.config.set({"optimizer.translate_functions": False}):
+        expected = column.map(str.split, na_action="ignore").compute()
+    pd.testing.assert_series_equal(column.map(str.split, na_action="ignore").compute(), expected)

@@ -14,7 +14,7 @@ from ..._conversion import _dtypes, _nested
 from ..._conversion._inference import type_of, types_of
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import with_types
-from ..._support._pandas_versions import STR
+from ..._support._pandas_versions import STR, is_str
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
@@ -28,6 +28,8 @@ from ._in_pass import called_where
 from ._meta import example, example_index
 from ._rowwise import made_of_examples
 from ._user_meta import is_narrow
+
+MISSING_INTEGERS = "lists of integers with missing items"
 
 
 def name_of_type(meta: Any) -> str:
@@ -51,16 +53,28 @@ def is_open(meta: Any, rows: Any) -> bool:
     return isinstance(meta, pd.Series) and (meta.dtype == np.dtype(object) or is_narrow(meta, rows))
 
 
-class OfSomeRows:
-    """Runs a call with the table that "call_where" passes, which has neither the names of the columns nor the index."""
+def integer_lists(rows: Any) -> list[int]:
+    """The positions of the columns that a function gets as Python's lists of integers."""
+    return [i for i, dtype in enumerate(rows._types())
+            if (_nested.name_of(dtype) or "").endswith(_nested.PYTHON) and _nested.arrow_type(dtype).value_type == pa.int64()]
 
-    def __init__(self, call: _tasks.Call, rows: Any) -> None:
+
+class OfSomeRows:
+    """Runs a call with the table that "call_where" passes, which has neither the names of the columns nor the index.
+    Errors: Misfit, a list has a missing integer. The other morsels of the partition then need floats too."""
+
+    def __init__(self, call: _tasks.Call, rows: Any, guess: _replay.Guess) -> None:
+        self.integer_lists, self.key, self.correction = integer_lists(rows), guess.key, guess.correction
         self.call, self.names, self.is_series = call, rows._names(), rows.ndim == 1
         self.restore = PandasSchema({i: _dtypes.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
         self.index = example_index(rows._frame)  # for a correction of the guess
 
     def __call__(self, table: pd.DataFrame) -> Any:
         table = self.restore(table).set_axis(self.names, axis=1)
+        if any(items and type(items[0]) is float for i in self.integer_lists for items in table.iloc[:, i]):
+            misfit = _replay.Misfit(MISSING_INTEGERS)
+            misfit.key, misfit.correction, misfit.is_news = self.key, self.correction, False
+            raise misfit
         made = self.call.run([table.iloc[:, 0] if self.is_series else table])
         return made.set_axis(self.index.take(np.zeros(len(made), np.intp)))
 
@@ -104,12 +118,15 @@ def with_lists(translation: Translation, lists: Any, rows: Any, call: _tasks.Cal
     """That all results are such lists is a guess, too.   Errors: Untranslatable."""
     if declared is not None and (declared.ndim != 1 or declared.dtype != object):
         raise Untranslatable("a result that is a list, which meta does not say")
+    if rows.ndim == 1 and isinstance(rows.dtype, pd.StringDtype) and not is_str(rows.dtype):
+        raise Untranslatable("lists of nullable strings, whose dtype depends on the version of pandas")
     guess = _replay.new_guess(f"lists of {name}", warns=False)
-    if guess is None or guess.correction:
+    if guess is None or guess.failures:
         raise Untranslatable("results that are not all lists of one class")
     made, scope = lists.lazy, translation.scope
     if (doubt := scope.conditions.any(scope.doubts)) is not None:
-        function = AsLists(OfSomeRows(call, rows), lists.item, made.dtype, guess.key)
+        guess.is_beyond_meta = True
+        function = AsLists(OfSomeRows(call, rows, guess), lists.item, made.dtype, guess.key)
         with as_untranslatable():
             made = called_where(made, scope.mask(doubt), on_partition(function), *inputs_of(rows), guess=guess)
     translation.keep_copies()
@@ -121,11 +138,14 @@ def with_lists(translation: Translation, lists: Any, rows: Any, call: _tasks.Cal
 
 def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: Any, guess: Any) -> Any:
     """Errors: Untranslatable."""
+    if guess and MISSING_INTEGERS in guess.failures:
+        raise Untranslatable(MISSING_INTEGERS)
     wanted = name_of_type(meta)
     with as_untranslatable():
         values, mask = translation.column(wanted)
         if mask is not None:
-            checked = Checked(on_partition(OfSomeRows(call, rows)), guess, meta, {}, False, True)
+            guess.is_beyond_meta = bool(integer_lists(rows))
+            checked = Checked(on_partition(OfSomeRows(call, rows, guess)), guess, meta, {}, False, True)
             whole = _tasks.Call(without_index, (on_partition(checked), wanted == "date", _tasks.Slot(0)), {}, True)
             values = called_where(values, mask, whole, *inputs_of(rows), guess=guess)
         return with_types(values, types_of(meta)).rename(meta.name)
@@ -166,9 +186,11 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
     is_declared = declared is not None and not is_open(declared, rows)
     if is_declared:
         name_of_type(declared)
+    elif declared is not None and settled_type(translation, rows) is None and (
+            translation.scope.speculative or any(map(_nested.is_kind, rows._kinds()))):
+        raise Untranslatable("meta, which leaves the type open")  # only real rows show it, and `meta` promises to compute none
     basis = rows._kinds(), {kind_of(case.thing) for case in translation.value}
-    warns = declared is None or is_declared or not translation.scope.speculative
-    guess, index = _replay.new_guess(name, warns=warns, basis=basis), example_index(rows._frame)
+    guess, index = _replay.new_guess(name, warns=True, basis=basis), example_index(rows._frame)
     if (meta := corrected(guess)) is None:
         dtype = declared.dtype if is_declared else settled_type(translation, rows)
         meta = made_of_examples(call, rows._example(), [rows]) if dtype is None else example(

@@ -53,7 +53,8 @@ def may_collect(func: Any) -> bool:
 def translation_of(lists: Any, item: type, func: Callable) -> Translation:
     made = Translation(lists, func, (), {})
     made.finish(made.run(value_of(GroupValues(lists, item, lists))))
-    if made.has_unseen("local") or not made.is_complete or made.lists is None and made.plain_type != "str":
+    may_need_index = made.has_unseen("local") or made.scope.speculative
+    if may_need_index or not made.is_complete or made.lists is None and made.plain_type != "str":
         raise Untranslatable("a function that may need the index of its group, or whose results pandas converts")
     return made
 

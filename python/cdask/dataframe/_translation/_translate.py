@@ -218,7 +218,7 @@ def of_rows(column_of: Callable[[Any], Any], labels: Sequence[Any], common: Any,
     try:
         fields = fields_of(made.function, labels)
     except Untranslatable:
-        if made.has_unseen("local", "store"):
+        if made.has_unseen("local", "store") or made.scope.speculative:
             raise Untranslatable("a row whose fields depend on a branch that only Python runs") from None
         fields = list(row.read)
     if not row.read or len(fields) > FIELDS_MAX:
