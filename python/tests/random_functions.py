@@ -69,16 +69,17 @@ BODIES = ["return {r}", "return {r}", "return {r} if {b} else {r}", "return {r} 
 NESTED_FORMS = {
     "i": ["len({I})", "len({S})", "{I}[0]", "{I}[-2]", "sum({I})", "min({I})", "max({I}, default={i})", "len(set({F}))",
           "list({S}).count({s})", "sum(v > {n} for v in {F})", "sum(1 for v in {S} if v)", "len({{v % 3 for v in {I} }})",
-          "sum([{i}, {b}])", "{d}['n']", "{d}.get('absent', 4)", "len({d}['tags'])", "{d}['parts'][-1]['k']", "({i} + {i})",
+          "sum([{i}, {b}])", "{d}['n']", "{d}.get('absent', 4)", "len({d}['tags'])", "({i} + {i})",
           "json.loads({j})['n']", "json.loads({j}).get('n', 0)", "len(json.loads({j})['a'])", "json.loads({j})[-1]",
           "int(json.loads({j})['a'])"],
     "f": ["sum({F})", "min({F})", "max({F})", "{F}[1]", "(sum({I}) / len({I}))", "{d}['x']", "({f} * {n})",
+          "{d}['parts'][-1]['k']",
           "float(json.loads({j})['x'])", "(json.loads({j})['a'] / 2)"],
     "s": ["{S}[0]", "{S}[-1]", "min({S})", "max({S}, default='')", "'-'.join({S})", "' '.join(map(str, {F}))", "str({n})",
           "','.join(str(v) for v in {I})", "{d}.get('s')", "{d}['tags'][0]", "json.loads({j})['s']", "{s}.upper()",
           "str(json.loads({j})['a'])", "json.loads({j}).get('o', {{}}).get('s', '')", "str(json.loads({j})['a'][0])"],
     "b": ["({n} in {I})", "({n} in {F})", "('a' in {S})", "({s} in set({S}))", "bool(list({I}))", "any({F})", "all({S})",
-          "any(v.startswith('a') for v in {S})", "all(v < {n} for v in {I})", "any(w in {s} for w in WORDS)", "({I} is None)",
+          "any(v.startswith('a') for v in {S})", "all(v < {n} for v in {I})", "any(w in {s} for w in WORDS)", "({F} is None)",
           "isinstance({S}, list)", "bool({d})", "('n' in {d})", "('a' in json.loads({j}))", "bool(json.loads({j}).get('a'))",
           "isinstance(json.loads({j})['a'], (int, dict))", "(json.loads({j}).get('a') is None)", "({n} < {n})"],
     "I": ["{I}[1:]", "{I}[-3::2]", "sorted({I})", "sorted(set({I}), reverse=True)", "[v * {i} for v in {I}]",
@@ -118,7 +119,7 @@ def columns(seed, count=120):
 
 
 def nested_columns(seed, count=120):
-    """The values of a column of each type of NESTED_FORMS."""
+    """The values of a column of each type of NESTED_FORMS. The integers of lists are strings, for the function to convert."""
     rng = random.Random(seed)
     flat = {label: [None if pd.isna(one) else one for one in column.tolist()] for label, column in columns(seed, count).items()}
 
@@ -128,9 +129,10 @@ def nested_columns(seed, count=120):
     def record():
         return {name: rng.choice([None, *rng.sample(flat[label], 9)]) for name, label in zip("nxs", "ifs", strict=True)}
 
-    made = {label.upper(): [None, *(some(label) for _ in range(count - 1))] for label in "ifs"}
+    made = {label.upper(): [None, *(some(label) for _ in range(count - 1))] for label in "fs"}
+    made["I"] = [None, *([None if one is None else str(one) for one in some("i")] for _ in range(count - 1))]
     made["F"][1:4] = [0.0, -0.0, 1.0], [-0.0, 0.0] * 9, [1e16, 1.0, -1e16, 0.1]
-    made["d"] = [None, *(record() | {"tags": some("s"), "parts": [{"k": k} for k in some("i")]} for _ in range(count - 1))]
+    made["d"] = [None, *(record() | {"tags": some("s"), "parts": [{"k": k} for k in some("f")]} for _ in range(count - 1))]
     made["j"] = DOCUMENTS + [json.dumps(record() | {"o": record(), "a": rng.choice([1, 2.5, "xy", [4, 5]])})
                              for _ in range(count - len(DOCUMENTS))]
     return made | {label: flat[label] for label in "ifs"}
@@ -171,9 +173,11 @@ def nested_function(seed):
     """The source of a function of the rows of nested_columns(), and the function. The seeds take the forms in turn."""
     rng, forms = random.Random(seed), [(kind, form) for kind, listed in NESTED_FORMS.items() for form in listed]
     kind, form = forms[seed % len(forms)]
+    if kind in "IFS":  # a function that returns a list is not translated
+        kind, form = "s", f"'|'.join(map(str, {form}))"
     body = rng.choice(["return {r}", "y = {r}\n return y", f"return {{r}} if {{b}} else {{{kind}}}", "if {b}:\n  return {r}",
                        "try:\n  return {r}\n except (json.JSONDecodeError, LookupError, TypeError):\n  return None"])
-    writer = Writer(rng, {one: f"x['{one}']" for one in "IFSdjifs"}, NESTED_FORMS)
+    writer = Writer(rng, {one: f"x['{one}']" for one in "FSdjifs"} | {"I": "list(map(int, x['I']))"}, NESTED_FORMS)
     body = writer.filled(body.replace("{r}", form), rng.randint(0, 1)).replace("{{", "{").replace("}}", "}")
     source, names = f"def function(x):\n {body}\n", {**NAMES, "__name__": "random_functions"}
     exec(HELPER + source, names)

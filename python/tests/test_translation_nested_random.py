@@ -51,20 +51,16 @@ def lists(df, name):
 
 
 CALLS = {
-    "len": lambda df: lists(df, "n").apply(len), "sum": lambda df: lists(df, "x").apply(sum),
-    "max": lambda df: lists(df, "s").map(max), "in": lambda df: lists(df, "n").apply(lambda v: 7 in v),
-    "distinct": lambda df: lists(df, "s").apply(lambda v: sorted(set(v))),
-    "chain": lambda df: lists(df, "n").apply(sorted).apply(lambda v: v[:2]).apply(lambda v: v[-1]),
-    "shares": lambda df: lists(df, "n").apply(lambda v: [one / sum(v) for one in v if one > 1]),
+    "len": lambda df: lists(df, "s").apply(len), "sum": lambda df: lists(df, "x").apply(sum),
+    "max": lambda df: lists(df, "s").map(max), "in": lambda df: lists(df, "x").apply(lambda v: 4 in v),
+    "distinct": lambda df: lists(df, "s").apply(lambda v: ",".join(sorted(set(v)))),
+    "chain": lambda df: lists(df, "x").apply(lambda v: sorted(v)[:2][-1]),
+    "shares": lambda df: lists(df, "x").apply(lambda v: max([one / sum(v) for one in v if one > 1], default=0.0)),
     "words": lambda df: df.s.apply(lambda s: " ".join(w.upper() for w in s.split() if w not in STOP)),
     "keywords": lambda df: df.s.apply(lambda s: any(w in s for w in ("a", "d"))),
-    "empty": lambda df: df.s.where(df.n > 2).apply(lambda s: s.split() if isinstance(s, str) else []),
     "shadowed": lambda df: df.s.apply(lambda s: "".join([s[0] for s in s.split()]) + s),
-    "row": lambda df: df.apply(lambda r: [len(w) * r.n for w in r.s.split()], axis=1),
-    "json": lambda df: ('{"a": {"b": [0, "' + df.s + '"]}}').apply(lambda s: json.loads(s)["a"].get("b")[1].upper()),
-    "sorted groups": lambda df: df.groupby("k").x.apply(lambda s: sorted(s, reverse=True)[:2]),
-    "joined groups": lambda df: df.groupby("k").s.agg(lambda s: ",".join(sorted(set(s)))),
-    "unique groups": lambda df: df.groupby("k").agg(a=("n", lambda s: s.unique().tolist()), b=("x", "sum")).a}
+    "row": lambda df: df.apply(lambda r: sum([len(w) * r.n for w in r.s.split()]), axis=1),
+    "json": lambda df: ('{"a": {"b": [0, "' + df.s + '"]}}').apply(lambda s: json.loads(s)["a"].get("b")[1].upper())}
 
 
 @pytest.mark.parametrize("name", CALLS)
@@ -81,9 +77,9 @@ def consumes_twice(s):
 
 
 @pytest.mark.parametrize("function", [
-    consumes_twice, lambda s: list(set(s.split())), lambda s: [w if w > "b" else 0 for w in s.split()],
-    lambda s: [s.split().count(w) for w in s.split()], lambda s: [c for w in s.split() for c in w],
-    lambda s: [[c for c in w.split("h")] for w in s.split()], lambda s: len([(s := w) for w in s.split()]) + len(s)])
+    consumes_twice, str.split, lambda s: "".join(list(set(s.split()))), lambda s: len([w if w > "b" else 0 for w in s.split()]),
+    lambda s: sum([s.split().count(w) for w in s.split()]), lambda s: len([c for w in s.split() for c in w]),
+    lambda s: len([[c for c in w.split("h")] for w in s.split()]), lambda s: len([(s := w) for w in s.split()]) + len(s)])
 def test_other_forms_run_in_python(function):
     made = lazy().s.apply(function)
     assert "not translated" in made.explain()
@@ -91,10 +87,8 @@ def test_other_forms_run_in_python(function):
 
 
 @pytest.mark.parametrize("call", [
-    lambda df: lists(df, "n").apply(lambda v: [one * 2**62 for one in v]),
-    lambda df: df.assign(n=df.n.where(df.n != 7)).groupby("k").n.agg(lambda s: sorted(s)[:5]),
-    lambda df: df.assign(s=df.s.where(df.n != 7)).groupby("k").s.agg(lambda s: list(s.unique())),
-    lambda df: lists(df.assign(n=df.n.where(df.n != 7)), "n").apply(lambda v: str(v[0]))])
+    lambda df: lists(df, "s").apply(lambda v: str(max(len(one) * 2**62 for one in v))),
+    lambda df: lists(df.assign(x=df.x.where(df.n != 7)), "x").apply(lambda v: str(v[-1]))])
 def test_long_integers_and_missing_items_fall_back(call, in_python):
     assert_same(call(lazy()).compute(), call(DATA))
     assert in_python
@@ -124,24 +118,29 @@ def test_the_members_decide_the_type(values, meta):
         assert_same(lazy(column).apply(function, **meta).compute().dropna(), column.apply(function).dropna())
 
 
-def test_lists_can_be_declared_as_objects():
-    made = lazy().s.apply(str.split, meta=("words", object))
-    assert is_translated(made)
-    assert_same(made.compute(), DATA.s.apply(str.split).rename("words"))
+@pytest.mark.parametrize("value", [[1], [True], [[1]], [{"n": 1}], {"a": [1]}])
+def test_lists_of_integers_and_bools_are_read_in_python(value, tmp_path):
+    pq.write_table(pa.table({"v": [value]}), tmp_path / "a.parquet")
+    df = dd.read_parquet(tmp_path / "a.parquet")
+    for made in (df.v.apply(len), df.apply(lambda row: len(row.v), axis=1)):
+        assert "not translated" in made.explain() and made.compute().tolist() == [1]
 
 
-@pytest.mark.parametrize("sort", [True, False])
-def test_lists_can_become_the_index(sort):
-    df, words = lazy(), DATA.s.apply(str.split).tolist()
-    found = df.assign(words=df.s.apply(str.split)).set_index("words", sort=sort).compute()
-    assert found.index.tolist() == (sorted(words) if sort else words) and list(found) == list(DATA)
+@pytest.mark.parametrize("translates", [True, False])
+def test_a_missing_field_leaves_the_classes_of_other_rows(translates, tmp_path):
+    values = [{"n": None, "b": None}, {"n": 2**62, "b": False}, *[{"n": 3, "b": True}] * 17_000]
+    pq.write_table(pa.table({"d": values}), tmp_path / "a.parquet")
+    with cdask.config.set({"optimizer.translate_functions": translates}):
+        made = dd.read_parquet(tmp_path / "a.parquet").d.apply(lambda d: f"{d['n'] and d['n'] * 2} {d['b']}", meta=("d", "str"))
+        assert is_translated(made) == translates
+        assert set(made.compute()) == {"None None", f"{2**63} False", "6 True"}
 
 
 def test_many_morsels_in_other_processes():
     data = pd.Series([f"{i % 7} ß{i} a" if i % 5000 == 0 else f"b{i % 11} c" for i in range(20_000)])
 
     def call(column):
-        return column.apply(lambda s: sorted([w.upper() for w in s.split() if w not in STOP and 1 / len(w)]))
+        return column.apply(lambda s: " ".join(sorted([w.upper() for w in s.split() if w not in STOP and 1 / len(w)])))
     assert is_translated(call(lazy(data)))
     assert_same(call(lazy(data)).compute(scheduler="processes", num_workers=1), call(data))
 

@@ -6,7 +6,6 @@ from typing import Any
 
 import numpy as np
 import pandas as pd
-import pyarrow as pa
 
 from ... import _abi, _compute, _tasks
 from ..._computing import _collections, _replay
@@ -14,22 +13,20 @@ from ..._conversion import _dtypes, _nested
 from ..._conversion._inference import type_of, types_of
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import with_types
-from ..._support._pandas_versions import STR, is_str
+from ..._support._pandas_versions import STR
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
 from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
 from .._translation._translate import Translation
-from .._translation._values import Untranslatable, as_untranslatable, is_missing, is_nan, kind_of
+from .._translation._values import Untranslatable, as_untranslatable, kind_of
 from ._fitting import Fitted, numpy_dtype
-from ._guesses import Checked, Correction, any_objects, corrected, family_of_example
+from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index
 from ._rowwise import made_of_examples
 from ._user_meta import is_narrow
-
-MISSING_INTEGERS = "lists of integers with missing items"
 
 
 def name_of_type(meta: Any) -> str:
@@ -53,28 +50,16 @@ def is_open(meta: Any, rows: Any) -> bool:
     return isinstance(meta, pd.Series) and (meta.dtype == np.dtype(object) or is_narrow(meta, rows))
 
 
-def integer_lists(rows: Any) -> list[int]:
-    """The positions of the columns that a function gets as Python's lists of integers."""
-    return [i for i, dtype in enumerate(rows._types())
-            if (_nested.name_of(dtype) or "").endswith(_nested.PYTHON) and _nested.arrow_type(dtype).value_type == pa.int64()]
-
-
 class OfSomeRows:
-    """Runs a call with the table that "call_where" passes, which has neither the names of the columns nor the index.
-    Errors: Misfit, a list has a missing integer. The other morsels of the partition then need floats too."""
+    """Runs a call with the table that "call_where" passes, which has neither the names of the columns nor the index."""
 
-    def __init__(self, call: _tasks.Call, rows: Any, guess: _replay.Guess) -> None:
-        self.integer_lists, self.key, self.correction = integer_lists(rows), guess.key, guess.correction
+    def __init__(self, call: _tasks.Call, rows: Any) -> None:
         self.call, self.names, self.is_series = call, rows._names(), rows.ndim == 1
         self.restore = PandasSchema({i: _dtypes.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
         self.index = example_index(rows._frame)  # for a correction of the guess
 
     def __call__(self, table: pd.DataFrame) -> Any:
         table = self.restore(table).set_axis(self.names, axis=1)
-        if any(items and type(items[0]) is float for i in self.integer_lists for items in table.iloc[:, i]):
-            misfit = _replay.Misfit(MISSING_INTEGERS)
-            misfit.key, misfit.correction, misfit.is_news = self.key, self.correction, False
-            raise misfit
         made = self.call.run([table.iloc[:, 0] if self.is_series else table])
         return made.set_axis(self.index.take(np.zeros(len(made), np.intp)))
 
@@ -88,66 +73,17 @@ def on_partition(function: Any) -> _tasks.Call:
     return _tasks.Call(function, (_tasks.Slot(0),), {}, True)
 
 
-def inputs_of(rows: Any) -> list[Any]:
-    return [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
-            for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
-
-
-class AsLists:
-    """Converts Python's results to native lists.   Errors: Misfit, these would not give the same objects back."""
-
-    def __init__(self, function: OfSomeRows, item: type, dtype: Any, key: Any) -> None:
-        self.function, self.item, self.type, self.key = function, item, _nested.arrow_type(dtype), key
-
-    def fits(self, result: Any) -> bool:
-        if type(result) is not list:
-            return is_missing(result)
-        return all(type(one) is self.item or self.item is str and is_nan(one) for one in result)
-
-    def __call__(self, table: pd.DataFrame) -> pd.Series:
-        made = self.function(table)
-        if made.ndim == 1 and all(map(self.fits, made)):
-            with contextlib.suppress(OverflowError, UnicodeError):
-                return pd.Series(pd.arrays.ArrowExtensionArray(pa.array(made.tolist(), self.type, from_pandas=True)))
-        misfit = _replay.Misfit(f"the function returned other values than lists of {self.item.__name__}")
-        misfit.key, misfit.correction = self.key, Correction(any_objects())
-        raise misfit
-
-
-def with_lists(translation: Translation, lists: Any, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
-    """That all results are such lists is a guess, too.   Errors: Untranslatable."""
-    if declared is not None and (declared.ndim != 1 or declared.dtype != object):
-        raise Untranslatable("a result that is a list, which meta does not say")
-    if rows.ndim == 1 and isinstance(rows.dtype, pd.StringDtype) and not is_str(rows.dtype):
-        raise Untranslatable("lists of nullable strings, whose dtype depends on the version of pandas")
-    guess = _replay.new_guess(f"lists of {name}", warns=False)
-    if guess is None or guess.failures:
-        raise Untranslatable("results that are not all lists of one class")
-    made, scope = lists.lazy, translation.scope
-    if (doubt := scope.conditions.any(scope.doubts)) is not None:
-        guess.is_beyond_meta = True
-        function = AsLists(OfSomeRows(call, rows, guess), lists.item, made.dtype, guess.key)
-        with as_untranslatable():
-            made = called_where(made, scope.mask(doubt), on_partition(function), *inputs_of(rows), guess=guess)
-    translation.keep_copies()
-    note(name, None)
-    tell_of_strings(rows)
-    named = rows if declared is None else declared
-    return made.rename(named.name if named.ndim == 1 else None)
-
-
 def with_python(translation: Translation, rows: Any, call: _tasks.Call, meta: Any, guess: Any) -> Any:
     """Errors: Untranslatable."""
-    if guess and MISSING_INTEGERS in guess.failures:
-        raise Untranslatable(MISSING_INTEGERS)
     wanted = name_of_type(meta)
     with as_untranslatable():
         values, mask = translation.column(wanted)
         if mask is not None:
-            guess.is_beyond_meta = bool(integer_lists(rows))
-            checked = Checked(on_partition(OfSomeRows(call, rows, guess)), guess, meta, {}, False, True)
+            checked = Checked(on_partition(OfSomeRows(call, rows)), guess, meta, {}, False, True)
             whole = _tasks.Call(without_index, (on_partition(checked), wanted == "date", _tasks.Slot(0)), {}, True)
-            values = called_where(values, mask, whole, *inputs_of(rows), guess=guess)
+            columns = [native("astype", one, "str") if isinstance(dtype, pd.StringDtype) else one
+                       for one, dtype in zip(columns_of(rows), rows._types(), strict=True)]
+            values = called_where(values, mask, whole, *columns, guess=guess)
         return with_types(values, types_of(meta)).rename(meta.name)
 
 
@@ -181,8 +117,6 @@ def settled_type(translation: Translation, rows: Any) -> str | None:
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
     """`call` computes the function for a pandas object with the columns of `rows`. Unless `declared` or the translation
     settles the type of the result, dummy rows do.   Errors: Untranslatable."""
-    if translation.lists:
-        return with_lists(translation, translation.lists, rows, call, name, declared)
     is_declared = declared is not None and not is_open(declared, rows)
     if is_declared:
         name_of_type(declared)

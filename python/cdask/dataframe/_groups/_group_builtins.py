@@ -3,6 +3,7 @@ computes them, or collects the lists that they then get in place of a pandas obj
 from __future__ import annotations
 
 import builtins
+import dataclasses
 import types
 from collections.abc import Callable
 from typing import Any
@@ -11,16 +12,17 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
+from ... import _abi
 from ..._conversion import _carried, _logical, _nested
 from ..._support._pandas_versions import IS_PANDAS_2, STR, is_str
 from .._calls._arguments import operand
 from .._calls._native import as_declared, made_of
-from .._functions._meta import as_described
+from .._functions._meta import as_described, example_index
 from .._functions._translated import note
+from .._functions._user_meta import mapping_of
 from .._translation._bytecode import instructions_of
 from .._translation._translate import is_enabled
 from ._group_labels import is_unobserved
-from ._group_lists import OfLists, in_python, translated_recipe
 from ._group_recipes import Composed, Recipe, basic, recipe_of
 
 METHODS = "sum min max mean median count nunique std var".split()
@@ -56,10 +58,22 @@ def is_join(func: Any) -> bool:
     return isinstance(func, types.BuiltinMethodType) and type(func.__self__) is str and func.__name__ == "join"
 
 
+class OfLists:
+    """Calls a function with each list of a partition."""
+
+    def __init__(self, func: Callable, dtype: Any) -> None:
+        self.func, self.dtype, self.__name__ = func, dtype, func.__name__
+
+    def __call__(self, lists: pd.Series) -> pd.Series:
+        results = np.fromiter(map(self.func, lists.tolist()), object, len(lists))
+        return pd.Series(results, lists.index, self.dtype, lists.name)
+
+
 def of_lists(column: Any, func: Callable) -> Recipe:
     def combine(lists: Any) -> Any:
         function = OfLists(func, STR if is_join(func) else object)
-        return in_python(lists, function, function(pd.Series([column._example().tolist()] * 2)))
+        example = function(pd.Series([column._example().tolist()] * 2, example_index(lists._frame), name=lists.name))
+        return dataclasses.replace(mapping_of(lists, function), build=_abi.dk_map_rows).typed(example)
 
     return Recipe([(column, "agg", list)], combine)
 
@@ -79,8 +93,6 @@ def builtin_recipe(groups: Any, column: Any, given: Any, method: str) -> Recipe 
     is_plain = is_str(dtype) or isinstance(dtype, np.dtype) and dtype.kind in "biuf"
     if func is list and allows_containers and is_collected_natively(dtype):
         return Recipe([(column, "agg", list)])
-    if allows_containers and (made := translated_recipe(groups, column, func)):
-        return made
     if is_plain and allows_containers and (any(func is one for one in CONTAINERS) or is_join(func) and is_str(dtype)):
         return of_lists(column, func)
     if (is_wide or is_str(dtype)) and (func is len or func is pd.Series.nunique or func is pd.Series.count):

@@ -70,10 +70,9 @@ def has_objects(rows: Any) -> bool:
 
 
 def has_guessed_types(rows: Any) -> bool:
-    """Whether `meta` leaves the types of an earlier function open. A partition may correct them, which a stream cannot follow."""
+    """Whether a function without `meta` comes before. A partition may then correct its types, which a stream cannot follow."""
     origin = _replay.origin_of(rows)
     return origin is not None and any(step.guesses and (not step.arguments or step.arguments[1].get("meta") is None)
-                                      or any(guess.is_beyond_meta for guess in step.guesses.values())
                                       for step in _replay.steps_up_to(origin.step))
 
 

@@ -11,7 +11,7 @@ import pandas as pd
 
 from ... import _abi, _compute
 from ..._binding._ignored import warn_of_unused, without_ignored
-from ..._conversion import _arrow, _carried, _labels, _nested
+from ..._conversion import _arrow, _carried, _labels
 from ..._conversion._native_value import NativeValue
 from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import label_list, refuse
@@ -23,7 +23,7 @@ from .._functions._numbered import placed, placed_like
 from .._support._in_place import in_place
 from .._types._level_categories import categories_of_levels, with_listed_categories
 from ._concat import concat
-from ._object_keys import as_objects, has_objects, sort_key
+from ._object_keys import has_objects, sort_key
 
 SHUFFLES = ("disk", "p2p", "tasks", None)  # Dask's ways of moving rows; here there is one
 KINDS = ("heapsort", "mergesort", "quicksort", "stable", None)
@@ -353,10 +353,6 @@ class Labelling(Collection):
             made = with_levels(self, others, drop, append)
             return made.repartition(npartitions=npartitions) if npartitions and not isinstance(npartitions, str) else made
         labels = self._labels_of(others[0] if others else other)
-        if (_nested.name_of(labels.dtype) or "").endswith(_nested.PYTHON):  # an index holds Python's lists only as objects
-            rest = self.drop(columns=[labels.name]) if drop and labels is not others[0] else self  # type: ignore[attr-defined]
-            return rest.set_index(as_objects(labels), sorted=sorted, npartitions=npartitions, divisions=divisions, sort=sort,
-                                  verify_integrity=verify_integrity, **options)
         if verify_integrity:
             check_unique(labels)
         if has_objects(labels) and sort and not sorted and divisions is None:

@@ -5,7 +5,6 @@ A row is in doubt if the function reads the items of a list that has a missing o
 from __future__ import annotations
 
 import dataclasses
-import functools
 import operator
 from collections.abc import Callable
 from typing import Any
@@ -15,7 +14,7 @@ import numpy as np
 from ..._binding._lifetime import Lazy
 from ._bytecode import VERSION, is_in
 from ._calls import apply, choose
-from ._conditions import ALWAYS, native
+from ._conditions import native
 from ._containers import KEYS
 from ._numbers import NAN, finite
 from ._strings import Parts
@@ -37,8 +36,6 @@ from ._values import (
 )
 
 SKIPPED = Symbol()  # what the body of a comprehension gives for an item that its condition leaves out
-OF_NUMPY: dict[Any, type] = {np.int64: int, np.float64: float}
-IN_NUMPY: dict[Any, type] = {int: np.int64, float: np.float64}
 
 
 @dataclasses.dataclass(eq=False)
@@ -60,19 +57,7 @@ class Array(Collection):
     noun, python_class = "an array", np.ndarray
 
 
-class GroupValues(Collection):
-    """The Series of a group, without its index."""
-
-    noun = "a Series"
-
-
-class UniqueValues(Collection):
-    """What its unique() gives: an array of NumPy or of pandas."""
-
-    noun = "an array"
-
-
-ORDERED = (List, Parts, Array, GroupValues, UniqueValues)
+ORDERED = (List, Parts, Array)
 ITERABLES = (*ORDERED, Set)
 
 
@@ -89,8 +74,8 @@ def read(scope: Scope, thing: Collection | Parts) -> List:
     items = as_collection(thing)
     if items.item is None:
         raise Untranslatable("items of this type")
-    if items.source is not None:  # in all branches, because a missing integer makes floats of those in other rows
-        scope.doubts.append(scope.conditions.of(native("nested.has_missing", items.source)))
+    if items.source is not None:
+        scope.doubt(native("nested.has_missing", items.source))
     return List(items.lazy, items.item)
 
 
@@ -215,39 +200,12 @@ def in_order(scope: Scope, thing: Any, *, reverse: Any = False) -> Any:
     return List(native("nested.descending" if constant(reverse, int) else "nested.ascending", items.lazy), items.item)
 
 
-def distinct(kind: type[Collection], scope: Scope, thing: Any) -> Any:
+@rule(set, ITERABLES)
+def distinct(scope: Scope, thing: Any) -> Any:
     items = read(scope, thing)
-    return kind(native("nested.distinct", items.lazy), IN_NUMPY.get(items.item, str) if kind is UniqueValues else items.item)
+    return Set(native("nested.distinct", items.lazy), items.item)
 
 
-rule(set, ITERABLES)(functools.partial(distinct, Set))
-named_rules({"unique": UniqueValues, "drop_duplicates": GroupValues}, distinct, GroupValues)
-
-
-@rule("tolist", (Array, GroupValues, UniqueValues))
-@rule("to_list", GroupValues)
+@rule("tolist", Array)
 def with_python_items(scope: Scope, items: Collection) -> Any:
-    return List(read(scope, items).lazy, OF_NUMPY.get(items.item, items.item))
-
-
-# ---- results ----
-
-
-def are_lists(value: Value) -> bool:
-    """Whether all cases are such lists or the constant [], and not all are the latter."""
-    others = [thing for _, thing in value if not isinstance(thing, (List, Parts))]
-    return len(others) < len(value) and all(type(thing) is list and not thing for thing in others)
-
-
-def column_of_lists(scope: Scope, value: Value, is_complete: bool) -> List:
-    """One column for a value that are_lists(). It reaches pandas as Python's lists."""
-    scope.where = ALWAYS
-    lists = {id(thing): read(scope, thing) for _, thing in value if isinstance(thing, Symbol)}  # type: ignore[arg-type]
-    first, *others = lists.values()
-    if first.item not in (str, bool, int, float) or any(one.item is not first.item for one in others):
-        raise Untranslatable("a result that is a list of NumPy's numbers, or of several classes")
-    empty = native("nested.filter", first.lazy, native("nested.repeat", first.lazy, False))
-    items = [(condition, native("nested.each", lists[id(thing)].lazy if id(thing) in lists else empty))
-             for condition, thing in value]
-    return List(scope.chosen([(condition, native("nested.map", each, each)) for condition, each in items], is_complete),
-                first.item)
+    return List(read(scope, items).lazy, float if items.item is np.float64 else items.item)

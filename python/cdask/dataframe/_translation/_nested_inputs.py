@@ -5,13 +5,14 @@ import dataclasses
 import operator
 from typing import Any
 
+import numpy as np
 import pandas as pd
 import pyarrow as pa
 
 from ..._conversion import _nested
 from ._bytecode import is_in
 from ._conditions import native
-from ._lists import IN_NUMPY, Array, List, item_at, length
+from ._lists import Array, List, item_at, length
 from ._values import Column, Scope, Symbol, Untranslatable, Value, constant, rule
 
 ITEMS = {pa.bool_(): bool, pa.int64(): int, pa.float64(): float, pa.string(): str, pa.large_string(): str}
@@ -24,17 +25,24 @@ class Struct(Symbol):
     names: list[str]
 
 
+def has_integer_items(of: pa.DataType, is_in_list: bool = False) -> bool:
+    """Whether a list holds integers or bools, at any depth. A missing one can change the class of those in other rows."""
+    if pa.types.is_integer(of) or pa.types.is_boolean(of):
+        return is_in_list
+    return any(has_integer_items(of.field(i).type, is_in_list or not pa.types.is_struct(of)) for i in range(of.num_fields))
+
+
 def is_nested(column: Any) -> bool:
     """Arrow-backed columns are left out, because what functions get of them depends on the version of pandas."""
     name = _nested.name_of(column.dtype)
-    return name is not None and _nested.ARROW not in name
+    return name is not None and _nested.ARROW not in name and not has_integer_items(_nested.arrow_type(column.dtype))
 
 
 def container_of(column: Any) -> Symbol:
     of, is_python = _nested.arrow_type(column.dtype), (_nested.name_of(column.dtype) or "").endswith(_nested.PYTHON)
     if pa.types.is_list(of) or pa.types.is_large_list(of):
         item = ITEMS.get(of.value_type)
-        return List(column, item, column) if is_python else Array(column, str if item is str else IN_NUMPY.get(item), column)
+        return List(column, item, column) if is_python else Array(column, np.float64 if item is float else item, column)
     if pa.types.is_struct(of) and not is_python and len({one.name for one in of}) == of.num_fields:
         return Struct(column, [one.name for one in of])
     raise Untranslatable(f"a column of the type {of}")

@@ -16,7 +16,7 @@ from . import _aggregates, _formatting, _objects  # noqa: F401 - they register t
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
 from ._conditions import ALWAYS, native
 from ._interpreter import Interpreter
-from ._lists import List, are_lists, column_of_lists
+from ._json import Json
 from ._nested_inputs import is_nested, nested_input
 from ._numbers import NAN, as_exact_float
 from ._rows import Row, fields_of
@@ -106,7 +106,6 @@ class Translation:
         self.scope = Scope(anchor)
         self.interpreter = Interpreter(self.scope)
         self.value, self.is_complete = Value(), True
-        self.lists: List | None = None  # the column of the results, if these are lists
 
     def run(self, argument: Value, is_compacted: bool = True) -> Value:
         with as_untranslatable():
@@ -131,14 +130,11 @@ class Translation:
     def finish(self, value: Value) -> None:
         self.value = Value(case for case in value if not is_missing(case.thing))
         self.is_complete = len(self.value) == len(value)
-        if are_lists(self.value):
-            with as_untranslatable():
-                self.lists = column_of_lists(self.scope, self.value, self.is_complete)
-            return
         for condition, thing in self.value:
-            if kind_of(thing) not in SCALARS:
-                self.scope.where = condition
-                self.scope.give_up(Untranslatable(f"a result that is {noun_of(thing)}"))
+            if isinstance(thing, Json):  # a class that any member may have
+                self.scope.doubts.append(condition)
+            elif kind_of(thing) not in SCALARS:
+                raise Untranslatable(f"a result that is {noun_of(thing)}")
         self.value = Value(case for case in self.value if kind_of(case.thing) in SCALARS)
         if not self.value:
             raise Untranslatable("a function that gives no value for any row")
