@@ -62,6 +62,8 @@ dk_status dk_ndarray_quantile_bounds(dk_context *dk, const dk_ndarray *values, u
                                      const double *quantiles, int32_t nquantiles, void *lower,
                                      void *upper, int64_t *counts, dk_error *err)
 {
+    if (!dk)
+        return error_set(err, DK_EINVAL, "the context is NULL");
     DK_TRY(check_floats(values, axes, err));
     for (int32_t i = 0; i < nquantiles; i++)
         if (!(quantiles[i] >= 0 && quantiles[i] <= 1))
@@ -108,6 +110,8 @@ dk_status dk_ndarray_where(const dk_ndarray *condition, const dk_ndarray *x, con
 dk_status dk_ndarray_decompress(dk_context *dk, const char *codec, const void *data, size_t nbytes,
                                 void *out, size_t nout, dk_error *err)
 {
+    if (!dk)
+        return error_set(err, DK_EINVAL, "the context is NULL");
     bool is_zstd = strcmp(codec, "zstd") == 0;
     if (!is_zstd && strcmp(codec, "gzip") != 0 && strcmp(codec, "zlib") != 0)
         return error_set(err, DK_ENOTSUP, "unknown codec '%s'", codec);
