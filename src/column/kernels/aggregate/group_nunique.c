@@ -117,7 +117,7 @@ static dk_status index_pairs(struct nunique_state *nunique, const uint32_t *grou
             counts[groups[i]]++;
         }
         others[nothers] = (uint64_t)groups[i] << 32 | numbers[i];
-        nothers += firsts[numbers[i]] != groups[i];
+        nothers += firsts[numbers[i]] != groups[i] ? 1 : 0;
     }
     return add_pairs(nunique, others, nothers);
 }
