@@ -94,7 +94,7 @@ def test_nulls_of_nested_columns(tmp_path):
 @pytest.mark.parametrize(("mask", "count"), [
     (lambda df: df.a.isin([-5, 12, 17]), 2), (lambda df: (df.a < -1) | (df.a > 15), 3), (lambda df: df.a.isna(), 1),
     (lambda df: df.a.isna() | ((df.a > 2) & df.b.isin(["11", "13"])), 3),
-    (lambda df: df.b.str.startswith("1") & df.a.notna(), 9), (lambda df: df.a.isin(list(range(900, 14, -1))), 4)])
+    (lambda df: df.b.str.startswith("1", na=False) & df.a.notna(), 9), (lambda df: df.a.isin(list(range(900, 14, -1))), 4)])
 def test_row_groups_are_skipped(tmp_path, mask, count):
     path = tmp_path / "rows.parquet"
     parquet.write_table(pa.table({"a": [*range(19), None], "b": [f"{i:02}" for i in range(20)]}), path, row_group_size=10)
@@ -113,7 +113,7 @@ def test_pages_are_skipped(tmp_path):
     df = dd.read_parquet(tmp_path / "rows.parquet", split_row_groups=False)
     # A scan reads from the first page that may match to the end of its row group.
     assert skipped_rows(df[df.integer.isin([-20, 29])]) == NROWS - 16
-    assert skipped_rows(df[df.string.str.startswith("59") | (df.string == "11é")]) == NROWS - 16
+    assert skipped_rows(df[df.string.str.startswith("59", na=False) | (df.string == "11é")]) == NROWS - 16
     assert skipped_rows(df[df.integer.notna()]) >= 8
 
 
