@@ -1,4 +1,6 @@
 """Zarr and NetCDF are read and written under every scheduler, and Zarr's chunks as zarr-python does it."""
+import pickle
+
 import dask
 import dask.array as da
 import numpy as np
@@ -144,7 +146,17 @@ def test_zarr_under_every_scheduler(zarr, tmp_path, scheduler, zarr_format):
 def test_netcdf_under_every_scheduler(tmp_path, scheduler, package):
     pytest.importorskip(package)
     (xr, data), path, engine = packed_dataset(), tmp_path / "rain.nc", package.lower()
-    data.chunk(day=6).to_netcdf(path, engine=engine)
+    data.chunk(day=2, place=8).to_netcdf(path, engine=engine)
     assert xr.load_dataset(path, engine=engine).equals(data)
     with xr.open_dataset(path, engine=engine, chunks={"day": 5}) as opened:
         assert opened.compute().equals(data)
+
+
+def test_all_copies_of_a_write_lock_are_acquired_in_one_order():
+    locks = pytest.importorskip("xarray.backends.locks")
+    distributed = pytest.importorskip("distributed")
+    local = [locks.SerializableLock() for _ in range(50)]
+    combined = locks.combine_locks([*local, distributed.Lock("rain.nc")])
+    copies = [pickle.loads(pickle.dumps(combined)) for _ in range(50)]
+    assert {tuple(getattr(lock, "token", None) for lock in copy.locks) for copy in copies} == {
+        (None, *(lock.token for lock in combined.locks[1:]))}

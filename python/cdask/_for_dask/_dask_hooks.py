@@ -37,6 +37,13 @@ def get_dask_scheduler(original: Any, get: Any = None, collection: Any = None) -
     return kind_of(sys.modules["dask.base"].get_scheduler(get, collection)) or found if found == "threaded" else found
 
 
+def combine_locks(original: Any, combined: Any, locks: Any) -> None:
+    """xarray orders locks by their ids. Each task has its own copy of a cluster's lock, so two threads could acquire the same
+    locks in opposite orders. The cluster's lock, which has a name, comes first: waiting for it then blocks no other file."""
+    original(combined, locks)
+    combined.locks = tuple(sorted(combined.locks, key=lambda lock: str(getattr(lock, "name", "")), reverse=True))
+
+
 def get_scheduler_lock(original: Any, collection: Any = None, scheduler: Any = None) -> Any:
     """The lock of ``dask.array.store(lock=True)``."""
     get = sys.modules["dask.base"].get_scheduler(collections=[collection], scheduler=scheduler)
@@ -136,6 +143,7 @@ def patch_arrays() -> None:
 
 def patch_xarray() -> None:
     _patches.wrap(_patches.XARRAY_SCHEDULER, get_dask_scheduler)
+    _patches.wrap(_patches.XARRAY_LOCK_ORDER, combine_locks)
 
 
 def install() -> None:

@@ -49,6 +49,9 @@ SCHEDULER_NAMES = Internal(
 XARRAY_SCHEDULER = Internal(
     "xarray.backends.locks", "get_dask_scheduler|_get_scheduler", "get, collection",
     "xarray locks the files that it writes on cdask's processes and clusters")
+XARRAY_LOCK_ORDER = Internal(
+    "xarray.backends.locks", "CombinedLock.__init__", "self, locks",
+    "the threads of a worker do not deadlock in xarray's to_netcdf()")
 CLASS_LOCK = Internal(
     "cloudpickle.cloudpickle", "_DYNAMIC_CLASS_TRACKER_LOCK", None,
     "a process that is forked while another thread pickles a class does not hang")
