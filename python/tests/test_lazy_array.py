@@ -113,3 +113,14 @@ def test_a_scalar_of_numpy_computes_only_elementwise_arrays():
     values = dd.from_pandas(pd.DataFrame({"a": [1, 2], "b": 3}), npartitions=2).values
     assert (np.float64(2) * (values[:, 0] + 1)).compute().tolist() == [4, 6]
     assert type(np.float64(2) * (values.astype(float) + 1)) is np.ndarray
+
+
+@pytest.mark.parametrize("derive", [lambda values: values[:, 0], lambda values: values.T, lambda values: values.sum(axis=1) * 2])
+def test_dtype_and_ndim_are_values_that_can_also_be_computed(derive):
+    rows = pd.DataFrame({"a": [1, 2, 3], "b": [4, 5, 6]}, dtype="float32")
+    made, expected = derive(dd.from_pandas(rows, npartitions=2).values), derive(rows.values)
+    assert made.dtype.compute() == expected.dtype and made.ndim.compute() == made.ndim == expected.ndim
+    assert made.dtype == "float32" and made.dtype != "float64" and (made.dtype.kind, str(made.dtype)) == ("f", "float32")
+    assert np.zeros(1, made.dtype).dtype == pd.Series([1]).astype(made.dtype).dtype == expected.dtype
+    assert np.issubdtype(made.dtype, np.floating)
+    np.testing.assert_array_equal(made.astype(made.dtype).compute(), expected)

@@ -17,6 +17,7 @@ from .._calls._same_rows import is_beside
 from .._expression._kinds import ScalarBase
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
+from ._computable import ComputableDtype, ComputableInteger
 from ._dask_collections import array_of as dask_array_of
 from ._dask_collections import is_dask_array, lengths_of, package, values_of
 
@@ -87,7 +88,7 @@ def rows_of(function: Callable, name: str, operands: tuple) -> Any:
     if not all(one._rows is not None and is_beside(arrays[0]._rows, one._rows) for one in arrays):
         return None
     try:
-        return rowwise(OnValues(function, name, tuple(one.dtype for one in arrays)),
+        return rowwise(OnValues(function, name, tuple(one._example.dtype for one in arrays)),
                        *(typed(one._rows) if isinstance(one, Array) else one for one in operands))
     except REFUSALS:
         return None
@@ -252,7 +253,7 @@ class Array(Delayed):
         if self._rows is None:
             return package("array").from_array(np.asarray(self), chunks=-1)
         made = dask_array_of(self._rows, values_of, lengths=self._lengths)
-        return made.astype(self.dtype) if self.dtype.kind in "mM" else made
+        return made.astype(self._example.dtype) if self._example.dtype.kind in "mM" else made
 
     @_replay.recorded
     def compute_chunk_sizes(self) -> Any:
@@ -273,12 +274,14 @@ class Array(Delayed):
     @property
     def dtype(self) -> Any:
         """The type of the values."""
-        return self.__getattr__("dtype") if self._example is None else self._example.dtype
+        if self._example is None:
+            return self.__getattr__("dtype")
+        return self._example.dtype if self._is_elementwise else ComputableDtype(self._example.dtype)
 
     @property
     def ndim(self) -> Any:
         """The number of dimensions."""
-        return self.__getattr__("ndim") if self._example is None else self._example.ndim
+        return self.__getattr__("ndim") if self._example is None else ComputableInteger(self._example.ndim)
 
     @property
     @_replay.recorded
