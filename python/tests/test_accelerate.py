@@ -1,4 +1,5 @@
 """cdask.accelerate gives Dask's answers by every way of computing, and runs natively what it should."""
+import json
 import pathlib
 import subprocess
 import sys
@@ -50,9 +51,10 @@ def test_each_source_is_native(folder, source):
 def test_a_function_sees_the_blocks_of_a_csv_file(folder, blocksize):
     def program():
         return dd.read_csv(folder / "all.csv", blocksize=blocksize, usecols=["id"]).map_partitions(seen)
-    with accelerated():
+    with accelerated() as entries:
         found = computed(program)
     assert_same(found, computed(program))
+    assert entries[-1].native == ["read-csv"] or entries[-1].reasons == ["read-csv: cdask would divide a file at another row"]
 
 
 def test_a_function_runs_once_and_gets_only_its_columns(folder):
@@ -101,6 +103,46 @@ def test_rows_that_need_python_leave_the_function_to_dask(folder):
         except ZeroDivisionError:
             return "none"
     check(lambda: SOURCES["csv"](folder).n.apply(inverse, meta=("n", "object")), PARTLY)
+
+
+@pytest.mark.parametrize(("members", "meta", "route"), [
+    ([1, 2], "int64", NATIVE), ([1, 2], "float64", NATIVE), ([1, 2.5], "int64", NATIVE), (["a", "b"], "object", NATIVE),
+    ([True, False], "bool", NATIVE), ([1, 2], "object", PARTLY), ([1, "b"], "int64", PARTLY), ([1, True], "int64", PARTLY),
+    (["a", None], "object", PARTLY), ([1, 2**70], "int64", PARTLY), (["a", [1]], "object", PARTLY)])
+def test_members_of_json_are_native_if_meta_announces_their_class(tmp_path, members, meta, route):
+    pd.DataFrame({"s": [json.dumps({"a": one}) for one in members]}).to_csv(tmp_path / "a.csv")
+    check(lambda: dd.read_csv(tmp_path / "a.csv").s.apply(lambda string: json.loads(string)["a"], meta=("s", meta)), route)
+
+
+@pytest.mark.parametrize(("column", "separator", "position", "route"), [
+    ("day", "/", 0, NATIVE), ("day", "[/2]", -2, NATIVE), ("city", None, 0, NATIVE), ("city", "u", 1, PARTLY),
+    ("s", "-", 0, PARTLY), ("day", "/", slice(2), PARTLY)])
+def test_a_part_of_a_split(folder, column, separator, position, route):
+    check(lambda: SOURCES["csv"](folder)[column].str.split(separator).str[position], route)
+
+
+@pytest.mark.parametrize("form", """
+    df; df.s.value_counts(); df.groupby("s").y.sum().reset_index(); df.groupby(["k", "s"]).y.mean(); df.groupby("s").k.nunique()
+    df.groupby("s").y.median(); df.groupby("s").agg({"y": "max"}); df.groupby("k").s.max(); df.groupby("k").s.first()
+    df.s.drop_duplicates(); df.set_index("s", sort=False); df.set_index("s", sort=False).reset_index()
+    df.s.astype(int); df.s.astype(str); df[df.s == "01"]
+    df.s.where(df.flag); df.s.shift(); df.s.replace("01", "x"); df.s.fillna("x"); df.s.to_frame(); df.s.max()
+    df.s.map({"01": "x"}, meta=("s", "object")); df.s.apply(lambda s: s + "x", meta=("s", "object")); df.s.isin(["01"])
+    dd.concat([df, df]); df.merge(df.groupby("s").y.max().reset_index(), on="s"); df.sort_values(["s", "id"])
+    """.strip().replace("\n    ", "; ").split("; "))
+def test_strings_that_pandas_has_as_objects(folder, form):
+    def program():
+        df = SOURCES["csv"](folder)
+        return eval(form, {"dd": dd, "df": df.assign(s=df.day.str.split("/").str[0])})
+    with accelerated():
+        found = computed(program)
+    assert_same(found, computed(program))
+
+
+@pytest.mark.parametrize("name", ["n", "band", None])
+@pytest.mark.parametrize("function", [lambda n: f"band {n}", lambda n: n + 1], ids=["strings", "numbers"])
+def test_value_counts_after_a_wrong_meta(folder, function, name):
+    check(lambda: SOURCES["csv"](folder).n.apply(function, meta=(name, "object")).value_counts(), NATIVE)
 
 
 def test_dask_takes_over_where_cdask_refuses_a_value(folder):

@@ -28,7 +28,8 @@ STRINGS = """
     df.x.apply(lambda v: "high" if v > 4 else "low", meta=("x", "object"))
     df.s.map(lambda v: v[0], na_action="ignore", meta=("s", "object")); df.city.replace("Oslo", "Bergen"); df.t.dt.date
     df.t.dt.floor("D"); df.city.astype("category"); df.city.astype(pd.CategoricalDtype(["Pune", "Oslo", "Lima"]))
-    df.s == df.city"""
+    df.s == df.city; df.day.str.split("/").str[1]; df.s.str.split().str.get(-1); df.city.str.rsplit("u", n=1).str[0]
+    df.y.apply(lambda v: "high" if v > 4 else "low", meta=("band", "object"))"""
 MASKS = """
     df.x > 1; df.x != 2; df.s != "ab"; ~(df.s == "ab"); df.city == "Lima"; df.flag | (df.n > 2); df.s.isna() | df.flag
     df.x.notnull(); df.k.isin([1, 2, 5]); ~df.s.isin(["ab"]); df.s.str.contains("b"); df.city.str.startswith("O")

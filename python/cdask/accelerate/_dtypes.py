@@ -8,6 +8,7 @@ import pandas as pd
 
 from .._conversion._dtypes import is_dates
 from .._support._pandas_versions import STR
+from ..dataframe._expression._index_levels import levels_of
 from ._declined import Declined, need
 
 STRINGS = pd.api.types.pandas_dtype(STR)
@@ -88,6 +89,16 @@ def matched(lazy: Any, meta: Any) -> Any:
     return lazy.astype(casts) if casts else lazy
 
 
+def with_inferred_index(meta: Any, lazy: Any) -> Any:
+    """pandas gives an index its dtype for strings, also if it is made of a column that has them as Python objects."""
+    if np.dtype(object) not in index_dtypes(meta.index):
+        return meta
+    levels = [meta.index.get_level_values(i) for i in range(meta.index.nlevels)]
+    levels = [level.astype(STRINGS) if level.dtype == object and kind_of(own._types()[0]) == "s" else level
+              for level, own in zip(levels, levels_of(lazy), strict=True)]
+    return meta.set_axis(pd.MultiIndex.from_arrays(levels) if len(levels) > 1 else levels[0])
+
+
 def finished_column(column: Any, dtype: Any) -> Any:
     if has_unknown_categories(dtype):  # which are those that the partition has
         return column.astype(pd.CategoricalDtype(ordered=dtype.ordered))
@@ -120,7 +131,7 @@ def finished(result: Any, meta: Any, renumbers: bool) -> Any:
     else:
         for i, (own, dasks) in enumerate(zip(result.dtypes, meta.dtypes, strict=True)):
             if own != dasks or dasks == "category":
-                result.isetitem(i, finished_column(result.iloc[:, i], dasks).array)
+                result.isetitem(i, finished_column(result.iloc[:, i], dasks))
         result.columns = meta.columns
     result.index = pd.RangeIndex(len(result), name=meta.index.name) if renumbers else finished_index(result.index, meta.index)
     return result

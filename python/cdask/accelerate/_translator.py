@@ -15,7 +15,7 @@ from .._for_dask._dask_api import Expr
 from ..dataframe._calls._same_rows import have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from ._declined import Declined, need, reason_of
-from ._dtypes import dtypes_of, kind_of, matched
+from ._dtypes import dtypes_of, kind_of, matched, with_inferred_index
 from ._nodes import from_tasks
 
 
@@ -170,6 +170,7 @@ class Translator:
             made.meta = node._meta
         if made.has_rows and not made.is_final:
             made.lazy = matched(made.lazy, made.meta)
+            made.meta = with_inferred_index(made.meta, made.lazy)
         made.pays = pays
         for one in self.used.values():
             made.pays |= one.pays

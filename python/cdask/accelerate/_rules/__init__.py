@@ -50,7 +50,11 @@ def steps_of(roots: Sequence[Any]) -> list[str]:
 
 def reasons_of(translator: Translator) -> list[str]:
     """Of the first steps that are not native. All after them are Dask's anyway."""
+    def is_translated_by_consumers(node: Any) -> bool:
+        consumers = translator.consumers[node._name]
+        return class_of(node) in ARGUMENTS or all(one is not None and one._name in translator.natives for one in consumers)
+
     failed = {node._name: node
-              for node in translator.nodes if node._name in translator.reasons and class_of(node) not in ARGUMENTS}
+              for node in translator.nodes if node._name in translator.reasons and not is_translated_by_consumers(node)}
     return [f"{name_of(node)}: {translator.reasons[name] or 'it has a delayed argument'}" for name, node in failed.items()
             if not any(one._name in failed for one in node.dependencies())]

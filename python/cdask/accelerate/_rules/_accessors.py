@@ -4,10 +4,11 @@ from __future__ import annotations
 from typing import Any
 
 import numpy as np
+import pandas as pd
 
 from .._declined import need
-from .._dtypes import cannot_be_missing
-from .._translator import Native, Translator, rule
+from .._dtypes import STRINGS, cannot_be_missing
+from .._translator import Native, Translator, class_of, rule
 from ._casts import with_floats
 
 KINDS = {"str": "s", "dt": "Mm", "cat": "c"}
@@ -21,10 +22,29 @@ MEMBERS = {
     "cat": ["codes"]}
 
 
+def is_split(node: Any) -> bool:
+    return class_of(node) == "_accessor.FunctionMap" and node.attr in ("split", "rsplit")
+
+
+def part_of_split(translator: Translator, node: Any) -> Native:
+    """As in ``str.split("-").str[0]``. The lists between the two steps are Python objects, for which there is no rule."""
+    def part(strings: Any, position: int) -> Any:
+        return getattr(strings.str, node.frame.attr)(**node.frame.kwargs).str[position]
+
+    rows, [position] = translator.rows(node.frame.frame, "s"), (*node.args, *node.kwargs.values())
+    separator = node.frame.kwargs["pat"]
+    need(type(position) is int and (separator is None or isinstance(separator, str)), "an argument is no plain value")
+    lazy = part(rows.lazy.astype(STRINGS), position)
+    need(not translator.occurs(lazy.isna()), "a string is missing, or has too few parts")  # pandas marks these in several ways
+    return rows.with_columns(lazy, meta=rows.meta.astype(part(pd.Series(["word"], dtype=rows.meta.dtype), 0).dtype))
+
+
 @rule("_accessor", "PropertyMap FunctionMap", pays=True)
 def member(translator: Translator, node: Any) -> Native:
     accessor, name = node.accessor, node.attr
     need(name in MEMBERS.get(accessor, ()), "it has no native rule")
+    if name in ("get", "__getitem__") and is_split(node.frame):
+        return part_of_split(translator, node)
     rows = translator.rows(node.frame, KINDS[accessor])
     lazy = getattr(getattr(rows.lazy, accessor), name)
     if "args" in node._parameters:

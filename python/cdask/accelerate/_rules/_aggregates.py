@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ..._for_dask._dask_api import Expr
+from ..._support._pandas_versions import IS_PANDAS_2
 from ...dataframe import Series
 from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._expression._index_levels import levels_of
@@ -18,7 +19,7 @@ from .._nodes import Aggregated
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import OTHER_INDEX, numbering
-from ._order import in_dasks_order, need_order, with_partition_numbers
+from ._order import check_ties, in_dasks_order, need_order, with_partition_numbers
 from ._rows import check_keys
 
 ANY = "biufsMmcd"
@@ -70,12 +71,13 @@ def check_name(node: Any, rows: Native) -> None:
 def value_counts(translator: Translator, node: Any) -> Native:
     """Dask sorts each partition of the counts by value."""
     rows = translator.rows(node.frame, "biufsMm")
-    check_name(node.frame, rows)
     lazy = rows.lazy.groupby(rows.lazy, dropna=node.dropna).size()
     if node.normalize:
         lazy = lazy / lazy.sum()
     if node.sort:
         lazy = lazy.sort_values(ascending=node.ascending)
+        if IS_PANDAS_2:  # with which that sort is not stable
+            check_ties(translator, lazy, [])
     return by_keys(translator, node, lazy)
 
 

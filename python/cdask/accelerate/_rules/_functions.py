@@ -7,17 +7,18 @@ from typing import Any
 import pandas as pd
 from dask.dataframe.utils import meta_nonempty
 
-from ...dataframe._functions._value_functions import type_of_rows
+from ...dataframe._functions._value_functions import OF_PANDAS, type_of_rows
 from ...dataframe._translation import _translate
 from ...dataframe._translation._values import Untranslatable, as_untranslatable, kind_of
 from .._declined import Declined, need
-from .._dtypes import cannot_be_missing
+from .._dtypes import cannot_be_missing, dtypes_of
 from .._translator import Native, Translator, rule
 from ._arguments import OTHER_DTYPES, fits, kind_of_constant
 from ._casts import with_floats
 
 EXAMPLES = {"str": "word", "int64": 2, "float64": 0.5, "bool": True}
-OF_PANDAS = {"by_row", "convert_dtype", "engine", "engine_kwargs", "raw", "result_type"}
+NUMBERS = {"int64", "float64"}
+ANNOUNCED = {"b": {"bool"}, "i": NUMBERS, "u": NUMBERS, "f": NUMBERS}  # by the kind of a `meta`. Others announce strings
 
 
 def result_of(rows: Native, values: Any, dtype: Any, **facts: Any) -> Native:
@@ -45,6 +46,7 @@ def called(translator: Translator, rows: Native, function: Any, args: Any, kwarg
     try:
         with as_untranslatable():
             translation = translation_of(rows.lazy, function, args, kwargs, ignores_na)
+            translation.expect(ANNOUNCED.get(dtypes_of(translator.node._meta)[0].kind, {"str"}))
             dtype, floats = translation.plain_type, translation.certain_floats()
             if floats is not None:
                 dtype = "float64" if translator.occurs(floats) else "int64"
@@ -58,6 +60,8 @@ def called(translator: Translator, rows: Native, function: Any, args: Any, kwarg
         raise Declined(f"{function.__name__} is not translated because of {reason}") from None
     if not translation.is_complete:  # the dtype depends on which missing value it is
         needs_python = values.isna() if needs_python is None else needs_python | values.isna()
+    if floats is not None and dtype == "int64":  # a float is answered by the doubt above
+        needs_python &= ~floats
     need(needs_python is None or not translator.occurs(needs_python), f"some rows need Python to run {function.__name__}")
     return result_of(rows, values, inferred(rows, EXAMPLES[dtype]),
                      has_mixed_dtypes=floats is not None and dtype == "float64" and not rows.is_single)

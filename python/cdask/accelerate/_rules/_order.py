@@ -1,6 +1,7 @@
 """Gives groups and distinct rows Dask's order. It promises none, but repeats it, and programs pair results by position."""
 from __future__ import annotations
 
+import functools
 import itertools
 from collections.abc import Callable
 from typing import Any
@@ -9,10 +10,13 @@ import pandas as pd
 from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex
 
 from ... import dataframe as dd
-from ...dataframe._calls._same_rows import beside, columns_of, labelled
+from ...dataframe._calls._same_rows import beside, columns_of
 from ...dataframe._functions._rowwise import rowwise
+from ...dataframe._groups._group_labels import named_like
 from .._declined import need
+from .._dtypes import index_dtypes
 from .._translator import Native, Order, Translator, class_of, inputs_first, single
+from ._arguments import listed
 
 COUNTS = ("_reductions.Count", "_reductions.Len", "_reductions.Size")
 
@@ -21,16 +25,12 @@ def need_order(rows: Native) -> None:
     need(rows.order is not Order.OTHER, "only Dask's tasks give the order of its input")
 
 
-def like(lazy: Any, columns: list[Any]) -> Any:
-    return labelled(columns, lazy._names()) if lazy.ndim == 2 else columns[0].rename(lazy.name)
-
-
 def with_partition_numbers(bounds: tuple[int, ...], lazies: list[Any]) -> list[Any]:
     """The same lazy objects, and a column with the number of Dask's partition."""
     rows = beside(lazies)
     parts = [rows.partitions[start:end].assign(number=i) for i, (start, end) in enumerate(itertools.pairwise(bounds))]
     columns = iter(columns_of(rows := dd.concat(parts)))
-    return [*(like(lazy, [next(columns) for _ in lazy._names()]) if lazy._names() else rows[[]] for lazy in lazies),
+    return [*(named_like(lazy, [next(columns) for _ in lazy._names()]) if lazy._names() else rows[[]] for lazy in lazies),
             next(columns)]
 
 
@@ -45,9 +45,17 @@ def shuffle_of(node: Any) -> Any:
     return None
 
 
-def hashed(keys: pd.DataFrame, count: int) -> pd.Series:
-    typed = keys.reset_index(drop=True)
-    numbers = AssignPartitioningIndex.operation(typed, list(typed), "number", count, typed, False)["number"]
+def announced_dtypes(shuffle: Any) -> list[Any]:
+    """Those of its keys by Dask's `meta`. They decide which keys are hashed as floats, also if they are wrong."""
+    meta = pd.DataFrame(shuffle.frame._meta)
+    if shuffle.index_shuffle:
+        return index_dtypes(meta.index)
+    return [meta[label].dtype if label in meta else meta.index.dtype for label in listed(shuffle.partitioning_index)]
+
+
+def hashed(keys: pd.DataFrame, count: int, announced: list[Any]) -> pd.Series:
+    meta = pd.DataFrame({label: pd.Series(dtype=dtype) for label, dtype in zip(keys, announced, strict=True)})
+    numbers = AssignPartitioningIndex.operation(keys.reset_index(drop=True), list(keys), "number", count, meta, False)["number"]
     return pd.Series(numbers.to_numpy("int64"), keys.index)
 
 
@@ -63,9 +71,10 @@ def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[
             facts.setdefault("order", Order.OTHER)  # distinct rows keep that of their input
         return Native(lazy, single(lazy, node.npartitions == 1), has_open_numbers=True, **facts)
     if shuffle.npartitions_out > 1:
-        columns = keys()[:len(shuffle.partitioning_index) if isinstance(shuffle.partitioning_index, list) else 1]
-        numbers = rowwise(hashed, beside(columns), shuffle.npartitions_out, meta=pd.Series(dtype="int64"))
-        lazy = like(lazy, columns_of(beside([numbers, lazy]).sort_values("0"))[1:])
+        dtypes = announced_dtypes(shuffle)
+        numbers = rowwise(functools.partial(hashed, count=shuffle.npartitions_out, announced=dtypes),
+                          beside(keys()[:len(dtypes)]), meta=pd.Series(dtype="int64"))
+        lazy = named_like(lazy, columns_of(beside([numbers, lazy]).sort_values("0"))[1:])
     return Native(lazy, single(lazy, node.npartitions == 1), has_open_numbers=node.npartitions > 1, **facts)
 
 

@@ -139,6 +139,13 @@ class Translation:
         if not self.value:
             raise Untranslatable("a function that gives no value for any row")
 
+    def expect(self, types: set[str]) -> None:
+        """If some branches give these plain types, the rows that take other branches are in doubt."""
+        others = [case.condition for case in self.value if PLAIN_TYPES.get(kind_of(case.thing)) not in types]
+        if len(others) < len(self.value):
+            self.scope.doubts.extend(others)
+            self.value = Value(case for case in self.value if PLAIN_TYPES.get(kind_of(case.thing)) in types)
+
     @property
     def plain_type(self) -> str | None:
         """The type of the result, if that is the same whichever branches the rows take."""
