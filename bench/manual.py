@@ -87,6 +87,23 @@ def means(results: Results) -> str:
 
 
 @table
+def accelerated(results: Results) -> str:
+    def row(peer: str) -> list[str]:
+        times, peaks = (ratios(results["accelerate"], field, peer) for field in ("seconds", "peak_mb"))
+        return [f"cdask / {peer}", *(f"{ratio:.2f}" for ratio in (geometric_mean(times), max(times), geometric_mean(peaks)))]
+
+    return markdown_table(["ratio", "time", "time, worst query", "peak memory"], list(map(row, ENGINES[1:])))
+
+
+@table
+def arrays(results: Results) -> str:
+    turns = results["arrays"]
+    return markdown_table(["program", *turns], [
+        [name, *(" / ".join(figure(medians(turns, field, name)[label]) for field in ("seconds", "peak_mb")) for label in turns)]
+        for name in (line["name"] for line in turns["cdask"][0])])
+
+
+@table
 def tpch(results: Results) -> str:
     return markdown_table(["query", *ENGINES], [[name[1:], *(seconds_and_peak(turns, label) for label in ENGINES)]
                                                 for name, turns in results["tpch"].items()])

@@ -52,12 +52,10 @@ def prepare(suite: str, library: str, name: str, folder: Path, scale: float, thr
     """A function that opens the files, plans the query and returns its answer. Libraries are imported before it is called.
 
     `threads` is for DuckDB. The others read their number of threads from the environment when they are imported."""
-    if library == "dask":
-        return on_accelerated_dask(queries_of(suite, "cdask")[name], folder, scale)
     query = queries_of(suite, library)[name]
     if library == "duckdb":
         return on_duckdb(query, folder, scale, threads)
-    return {"cdask": on_cdask, "polars": on_polars}[library](query, folder, scale)
+    return {"cdask": on_cdask, "dask": on_accelerated_dask, "polars": on_polars}[library](query, folder, scale)
 
 
 def as_duckdb_gives(column: pd.Series) -> pd.Series:

@@ -58,6 +58,16 @@ def test_polars_is_asked_the_same(folders, expected, suite, name):
     assert difference(prepare(suite, "polars", name, folders[suite], SCALE)(), expected(suite, name)) == ""
 
 
+@pytest.mark.parametrize("name", queries_of("tpch", "dask"))
+def test_accelerated_dask_agrees_with_duckdb(folders, expected, name):
+    dask_frames = pytest.importorskip("dask.dataframe")
+    from accelerated import accelerated
+    query = queries_of("tpch", "dask")[name]
+    with accelerated() as entries:
+        answer = query(lambda table: dask_frames.read_parquet(folders["tpch"] / table), SCALE).compute(scheduler="threads")
+    assert difference(answer, expected("tpch", name)) == "" and entries[-1].route == "native"
+
+
 @pytest.fixture(scope="module")
 def exact_folder(tmp_path_factory):
     return tpch.dataset.generate(tmp_path_factory.mktemp("types") / "tpch", SCALE, file_rows=20_000, row_group_rows=6_000,
