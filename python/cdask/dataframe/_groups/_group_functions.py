@@ -16,6 +16,7 @@ from .._expression._index_levels import levels_of, with_labels
 from .._expression._kinds import new_frame, new_series
 from .._functions._meta import tell_guess_of_groups
 from .._functions._whole_groups import Bound, by_column
+from .._operations._concat import concat
 from .._operations._group_keys import grouped
 from .._types._categories import is_ordered
 from ._group_aggregates import NATIVE, columns_of, in_partitions, natively, plain
@@ -65,8 +66,12 @@ def check_keys(groups: Any) -> None:
         raise NotImplementedError("resample() supports only aggregations: use groupby(df.index.dt.floor(...))")
 
 
-def with_shifted_index(groups: Any, periods: int, freq: Any, **options: Any) -> Any:
+def with_shifted_index(groups: Any, periods: Any, freq: Any, **options: Any) -> Any:
     """shift(freq=): as in pandas, the rows come group by group, with their key columns."""
+    if pd.api.types.is_list_like(periods):
+        suffix = options.pop("suffix", "")
+        parts = [(one, with_shifted_index(groups, one, freq, **options)) for one in periods]
+        return concat([(part if part.ndim == 2 else part.to_frame()).add_suffix(f"{suffix}_{one}") for one, part in parts], axis=1)
     if freq == "infer":
         times = groups._rows.index.to_series()
         moved = transformed_by_pandas(groups, times, Bound("transform", at_inferred_steps, periods), times.dtype)
