@@ -14,6 +14,7 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._binding._lifetime import Lazy
 from ..._conversion import _carried, _labels
+from ..._conversion._dtypes import knows_categories
 from ..._conversion._pandas_schema import types_with_labels
 from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
@@ -119,6 +120,10 @@ class Joining(Collection):
             names = _labels.listed(on if own is None else own) or [name for name in self._names() if name in right._names()]
             return in_order(joined, [] if left_index else names, suffixes[how == "right"], how)
         left_suffix, right_suffix = (suffix_of(suffix) for suffix in suffixes)
+        if left_suffix and left_suffix == right_suffix:  # the library needs a label for each column
+            joined = self.merge(right, how, on, left_on, right_on, left_index, right_index, (suffixes[0], f"{suffixes[1]}\x7f"),
+                                indicator, npartitions=npartitions, broadcast=broadcast, validate=validate)
+            return joined.rename(columns=lambda label: label.removesuffix("\x7f") if isinstance(label, str) else label)
         name = "_merge" if indicator is True else indicator or None
         if how == "cross":
             if on is not None or left_on is not None or right_on is not None or left_index or right_index:
@@ -159,6 +164,9 @@ class Joining(Collection):
         for name, theirs in shared:
             convert = conversion_beside(ours[name].dtype, other[theirs].dtype)
             ours, other = as_values_unless_equal(beside_columns([ours, other], [name, theirs]), [name, theirs], convert)
+            if are_numbers_and_string_categories(ours[name].dtype, other[theirs].dtype):
+                ours = ours._assigned({name: as_objects(ours[name])})
+                other = other._assigned({theirs: as_objects(other[theirs])})
             if how == "outer" and name == theirs:
                 ours, other = with_exact_columns([ours, other], name)
         if how == "outer" and left_index and right_index:
@@ -336,6 +344,12 @@ def shared_keys(rows: Any, other: Any, on: Keys, left_on: Keys, right_on: Keys, 
 
 def are_numbers_and_strings(*types: Any) -> bool:
     return any(of.kind in "iuf" for of in types) and any(map(holds_strings, types))
+
+
+def are_numbers_and_string_categories(*types: Any) -> bool:
+    """pandas joins such columns as objects, although it refuses numbers and plain strings."""
+    return any(of.kind in "iuf" for of in types) and any(
+        knows_categories(of) and of.categories.inferred_type == "string" for of in types)
 
 
 def key_called(rows: Any, name: Any) -> Any:
