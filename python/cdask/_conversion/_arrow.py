@@ -12,6 +12,7 @@ import pyarrow as pa
 from . import _labels, _logical, _words, _zones
 from ._batches import batch_of, import_batch, plain_values, taken_batch
 from .._support._pandas_versions import frame_of_arrays
+from ._sparse import dense
 from ._uuids import UUID
 
 UNNAMED_LEVEL = "__index_level_{}__"  # Arrow's name for an unnamed level of the index
@@ -73,6 +74,7 @@ def check_times(series, what):
 def array(series, what):
     if isinstance(series.dtype, np.dtype) and series.dtype.char in "?bBhHiIlLqQfd" and series.dtype.isnative:
         return pa.Array.from_pandas(series.to_numpy())  # pyarrow probes a Series for attributes, which pandas seeks in the index
+    series = dense(series)
     words = _words.words_of(series.cat.categories) if isinstance(series.dtype, pd.CategoricalDtype) else None
     series = series if words is None else series.cat.rename_categories(words)
     if series.dtype == object and pd.api.types.infer_dtype(series) == "datetime" and any(

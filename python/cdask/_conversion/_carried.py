@@ -15,6 +15,7 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi
+from .._binding._warnings import tell_of_data
 from .._support._pandas_versions import STR
 from . import _logical, _nested, _objects
 from ._extensions import Extension, is_extension
@@ -90,6 +91,9 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
         numbers = column.astype(dtype).array.asi8  # type: ignore[attr-defined]
         return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
     is_there = column.notna().to_numpy()
+    if column.dtype.kind == "c" and np.nan_to_num(column.to_numpy()[~is_there]).any():
+        tell_of_data(f"column {column.name!r} has a complex number with one NaN part, which is a missing value and loses its other "
+                     "part. To keep both parts, put them into two columns")
     texts = np.full(len(column), None)
     texts[is_there] = np.asarray(_objects.each_encoded(list(itertools.compress(column, is_there))), object)
     return pd.Series(texts, column.index, dtype=STR, name=column.name)

@@ -16,6 +16,7 @@ from .._support._pandas_versions import STR
 from . import _carried, _logical, _nested, _words, _zones
 from ._batches import taken_batch
 from ._extensions import Extension
+from ._sparse import dense_dtype
 from ._type_info import current_info, has_arrow_mark, info, is_masked, parameters_of, unmarked
 
 DATE = _logical.kind_named("date")
@@ -115,7 +116,7 @@ def kind_of(dtype: Any) -> int:
         return carried
     if dtype in (str, "str", "object", object):
         return _abi.DK_TEXT
-    dtype = pd.api.types.pandas_dtype(dtype)
+    dtype = dense_dtype(pd.api.types.pandas_dtype(dtype))
     if isinstance(dtype, pd.CategoricalDtype):
         return _abi.DK_CATEGORY
     if isinstance(dtype, pd.StringDtype):

@@ -152,11 +152,16 @@ def arrow_type(dtype: Any) -> pa.DataType:
     return pa.date32() if dtype.kind == "O" else pa.array(pd.Series(dtype=as_in_pandas(dtype))).type
 
 
+def as_date32(values: pa.Array) -> pa.Array:
+    """A date64 may have a time of day, which pandas ignores too. Other types stay as they are."""
+    return values.cast(pa.timestamp("ms")).cast(pa.date32()) if values.type == pa.date64() else values
+
+
 def has_far_times(values: pa.Array) -> bool:
     if not (name_of_arrow(values.type) or "").endswith("[wide]"):
         return False
     is_date = pa.types.is_date(values.type)
-    counts = (values.cast(pa.date32()).cast(pa.int32()) if is_date else values.cast(pa.int64())).fill_null(0).to_numpy()
+    counts = (as_date32(values).cast(pa.int32()) if is_date else values.cast(pa.int64())).fill_null(0).to_numpy()
     return bool(len(counts) and np.abs(counts).max() > (2**63 - 1) // NANOSECONDS["D" if is_date else values.type.unit])
 
 

@@ -51,7 +51,7 @@ def encoded(column: pd.Series, dtype: Any, as_days: bool) -> pd.Series:
         return column.astype("M8[ns]")
     if not (as_days and is_date_type(dtype)):
         return column
-    days = _arrow.array(column, f"column {_arrow.label_of_series(column)!r}")
+    days = _logical.as_date32(_arrow.array(column, f"column {_arrow.label_of_series(column)!r}"))
     are_days = days.type in (pa.date32(), pa.int64())
     return _logical.like(column, pd.arrays.ArrowExtensionArray(days.cast(pa.int32()))) if are_days else column
 

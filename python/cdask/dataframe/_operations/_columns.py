@@ -9,6 +9,7 @@ import pandas as pd
 from ... import _abi
 from ..._binding._warnings import advise
 from ..._conversion import _axes, _carried, _dtypes, _labels
+from ..._conversion._sparse import is_sparse
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
 from .._calls._arguments import refuse
 from .._calls._same_rows import columns_of, side_by_side
@@ -224,6 +225,8 @@ class Columns(Collection):
         if (names_intervals(include) or names_intervals(exclude)) and any(map(_carried.is_any, rows._types())):
             advise("select_dtypes: in files, intervals have the dtype object, so an interval dtype matches none. "
                    "Select or drop them by name")
+        if any(one is pd.SparseDtype or is_sparse(one) for one in (*_labels.listed(include), *_labels.listed(exclude))):
+            advise("select_dtypes: lazy columns are dense, so a sparse dtype matches none. Select or drop them by name")
         example = rows._example().set_axis(range(len(names)), axis=1)
         wants_arrow = names_arrow_type(include) or names_arrow_type(exclude)
         for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):  # which `dtypes` does not show
