@@ -46,13 +46,12 @@ def test_object_strings_are_native_and_persist():
         assert df[mask].k.compute().tolist() == [4, 0]
 
 
-@pytest.mark.filterwarnings("ignore:Sorting by default")
 @pytest.mark.parametrize("npartitions", [1, 3])
 @pytest.mark.parametrize("join", ["outer", "inner"])
 @pytest.mark.parametrize("indexes", [
     [list("cadb")] * 2, [list("cadb"), list("fbec"), list("zcyb")], [[1, 2, 3, 4], [9, 3, 0, 2]], [[2.0, np.nan, 1.0, 0.5]] * 2,
     [[(2, "a"), (1, "b"), (1, "a"), (0, "c")], [(3, "a"), (1, "a"), (2, "a"), (0, "a")]], [pd.Categorical(list("cadb"))] * 2,
-    [DAYS[[2, 0, 3, 1]]] * 2, [DAYS[[2, 0, 3, 1]], DAYS[[2, 0, 3, 4]]]])
+    [DAYS[[2, 0, 3, 1]]] * 2])
 def test_concat_of_columns_keeps_the_order_of_appearance(indexes, join, npartitions):
     frames = [pd.DataFrame({f"x{i}": np.arange(4.0) + i}, pd.Index(index)).rename_axis(columns="field")
               for i, index in enumerate(indexes)]
@@ -60,6 +59,12 @@ def test_concat_of_columns_keeps_the_order_of_appearance(indexes, join, npartiti
     expected = pd.concat(frames, axis=1, join=join)
     assert cells(found.index) == cells(expected.index)
     pd.testing.assert_frame_equal(found.reset_index(drop=True), expected.reset_index(drop=True))
+
+
+def test_concat_of_columns_sorts_timestamps_that_differ():
+    columns = [pd.Series([1.0, 2, 3], DAYS[rows]) for rows in ([2, 0, 3], [2, 0, 1])]
+    found = dd.concat(list(map(lazy, columns)), axis=1).compute()
+    pd.testing.assert_frame_equal(found, pd.concat(columns, axis=1, sort=True), check_freq=False)
 
 
 def test_a_scalar_between_a_column_and_its_cumulative_sum():
@@ -106,6 +111,8 @@ def test_a_lost_part_of_a_complex_number_is_reported():
 def test_date64_with_a_time_of_day():
     column = pd.Series(pd.arrays.ArrowExtensionArray(pa.array([5, None, 86_400_001], pa.int64()).view(pa.date64())))
     assert cells(lazy(column).compute()) == [datetime.date(1970, 1, 1), None, datetime.date(1970, 1, 2)]
+    with pytest.warns(UserWarning, match="dates are date32"):
+        lazy(column).to_frame().select_dtypes(column.dtype)
 
 
 def test_merge_with_equal_suffixes():

@@ -225,8 +225,10 @@ class Columns(Collection):
         if (names_intervals(include) or names_intervals(exclude)) and any(map(_carried.is_any, rows._types())):
             advise("select_dtypes: in files, intervals have the dtype object, so an interval dtype matches none. "
                    "Select or drop them by name")
-        if any(one is pd.SparseDtype or is_sparse(one) for one in (*_labels.listed(include), *_labels.listed(exclude))):
-            advise("select_dtypes: lazy columns are dense, so a sparse dtype matches none. Select or drop them by name")
+        for one in (*_labels.listed(include), *_labels.listed(exclude)):
+            if one is pd.SparseDtype or is_sparse(one) or str(one).startswith("date64"):
+                advise(f"select_dtypes: lazy columns are dense, and their dates are date32, so {one} matches none. "
+                       "Select or drop them by name")
         example = rows._example().set_axis(range(len(names)), axis=1)
         wants_arrow = names_arrow_type(include) or names_arrow_type(exclude)
         for i, dtype in enumerate(map(arrow_dtype, rows._kinds())):  # which `dtypes` does not show
