@@ -35,7 +35,8 @@ def test_predicates_of_object_strings(call):
     "df.s.str.normalize('NFC')", "df.s.shift()", "df.groupby('k').s.first()", "df.set_index('k').sort_index().s",
     "df.t.astype(object)", "df.astype(object).t", "df.s.astype(str)", "df.astype(str).s", "df.reset_index().s"])
 def test_strings_stay_objects_until_a_cast(strings):
-    found, expected = (eval(strings, {"lib": lib, "df": df}).str.contains("b") for lib, df in ((dd, lazy(STRINGS)), (pd, STRINGS)))
+    found, expected = (eval(strings, {"lib": lib, "df": df}).str.contains("b")
+                       for lib, df in ((dd, lazy(STRINGS)), (pd, STRINGS)))
     assert cells(found.compute()) == cells(expected)
 
 

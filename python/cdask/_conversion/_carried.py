@@ -92,8 +92,8 @@ def encoded(column: pd.Series, dtype: Any) -> pd.Series:
         return pd.Series(pd.array(numbers, dtype="Int64"), column.index, name=column.name).mask(column.isna())
     is_there = column.notna().to_numpy()
     if column.dtype.kind == "c" and np.nan_to_num(column.to_numpy()[~is_there]).any():
-        tell_of_data(f"column {column.name!r} has a complex number with one NaN part, which is a missing value and loses its other "
-                     "part. To keep both parts, put them into two columns")
+        tell_of_data(f"column {column.name!r} has a complex number with one NaN part, which is a missing value and loses its "
+                     "other part. To keep both parts, put them into two columns")
     texts = np.full(len(column), None)
     texts[is_there] = np.asarray(_objects.each_encoded(list(itertools.compress(column, is_there))), object)
     return pd.Series(texts, column.index, dtype=STR, name=column.name)

@@ -71,7 +71,8 @@ def with_shifted_index(groups: Any, periods: Any, freq: Any, **options: Any) -> 
     if pd.api.types.is_list_like(periods):
         suffix = options.pop("suffix", "")
         parts = [(one, with_shifted_index(groups, one, freq, **options)) for one in periods]
-        return concat([(part if part.ndim == 2 else part.to_frame()).add_suffix(f"{suffix}_{one}") for one, part in parts], axis=1)
+        frames = [(part if part.ndim == 2 else part.to_frame()).add_suffix(f"{suffix}_{one}") for one, part in parts]
+        return concat(frames, axis=1)
     if freq == "infer":
         times = groups._rows.index.to_series()
         moved = transformed_by_pandas(groups, times, Bound("transform", at_inferred_steps, periods), times.dtype)

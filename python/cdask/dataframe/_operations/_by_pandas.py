@@ -220,8 +220,8 @@ def with_order(column: Any, func: Callable, na_action: Any = None, **others: Any
 
 
 def like_objects(made: Any, strings: Any, name: str, args: tuple, kwargs: dict[str, Any]) -> Any:
-    """Where strings are objects, so are those that a method makes of them. A predicate such as contains() is missing for a missing
-    string, unless `na=` is given."""
+    """Where strings are objects, so are those that a method makes of them. A predicate such as contains() is missing for a
+    missing string, unless `na=` is given."""
     if not (ARE_STRINGS_OBJECTS or _abi.dk_has_object_strings(strings._frame)) or made.ndim != 1:
         return made
     if made.dtype != "bool":
