@@ -74,9 +74,6 @@ DK_API dk_frame dk_with_object_strings(dk_frame series, bool are_objects);
 /* Whether it is a series with that mark. */
 DK_API bool dk_has_object_strings(dk_frame series);
 
-/* Whether the rows are those of a groupby aggregation, which are sorted by their index. */
-DK_API bool dk_frame_has_group_rows(dk_frame frame);
-
 #ifdef __cplusplus
 }
 #endif

@@ -1051,7 +1051,6 @@ functions(
     dk_eval=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
     dk_with_object_strings=(dk_frame, dk_frame, c_bool),
     dk_has_object_strings=(c_bool, dk_frame),
-    dk_frame_has_group_rows=(c_bool, dk_frame),
 )
 
 # external.h

@@ -47,38 +47,10 @@ def test_object_strings_are_native_and_persist():
         assert df[mask].k.compute().tolist() == [4, 0]
 
 
-@pytest.mark.parametrize("npartitions", [1, 3])
-@pytest.mark.parametrize("join", ["outer", "inner"])
-@pytest.mark.parametrize("indexes", [
-    [list("cadb")] * 2, [list("cadb"), list("fbec"), list("zcyb")], [[1, 2, 3, 4], [9, 3, 0, 2]], [[2.0, np.nan, 1.0, 0.5]] * 2,
-    [[(2, "a"), (1, "b"), (1, "a"), (0, "c")], [(3, "a"), (1, "a"), (2, "a"), (0, "a")]], [pd.Categorical(list("cadb"))] * 2,
-    [DAYS[[2, 0, 3, 1]]] * 2])
-def test_concat_of_columns_keeps_the_order_of_appearance(indexes, join, npartitions):
-    frames = [pd.DataFrame({f"x{i}": np.arange(4.0) + i}, pd.Index(index)).rename_axis(columns="field")
-              for i, index in enumerate(indexes)]
-    found = dd.concat([lazy(one, npartitions) for one in frames], axis=1, join=join).compute()
-    expected = pd.concat(frames, axis=1, join=join)
-    assert cells(found.index) == cells(expected.index)
-    pd.testing.assert_frame_equal(found.reset_index(drop=True), expected.reset_index(drop=True))
-
-
-def test_concat_of_columns_sorts_timestamps_that_differ():
-    columns = [pd.Series([1.0, 2, 3], DAYS[rows]) for rows in ([2, 0, 3], [2, 0, 1])]
-    found = dd.concat(list(map(lazy, columns)), axis=1).compute()
-    pd.testing.assert_frame_equal(found, pd.concat(columns, axis=1, sort=True), check_freq=False)
-
-
 def test_a_scalar_between_a_column_and_its_cumulative_sum():
     column = lazy(pd.Series([1, 2, 3, 4]))
     assert column.where((column > 9).any(), column.cumsum()).compute().tolist() == [1, 3, 6, 10]
     assert column.clip(column.mean(), column.cumsum() + 2).compute().tolist() == [2.5, 2.5, 3, 4]
-
-
-def test_concat_of_mapped_columns_keeps_their_order():
-    column = pd.Series([1.0, 2, 3, 4], list("cadb"), name="x")
-    mapped = lazy(column).map_partitions(abs, meta=column[:0])
-    for other in (column.rename("y"), column[::-1].rename("y")):
-        pd.testing.assert_frame_equal(dd.concat([mapped, lazy(other)], axis=1).compute(), pd.concat([column, other], axis=1))
 
 
 @pytest.mark.parametrize("dtype", ["float64", "float32", "Float64"])

@@ -1,8 +1,6 @@
 /* Frames: interned like the nodes they are made of. */
 #include <string.h>
 
-#include <cdask/expressions.h>
-
 #include "frame/expr/effects.h"
 #include "frame/expr/expression.h"
 #include "frame/expr/unset.h"
@@ -383,14 +381,6 @@ const char *dk_frame_column_name(dk_frame frame, int32_t i)
 dk_type dk_frame_column_dtype(dk_frame frame, int32_t i)
 {
     return has_column(frame, i) ? frame.expression->columns[i]->type : DK_TYPE_COUNT;
-}
-
-bool dk_frame_has_group_rows(dk_frame frame)
-{
-    const struct rowset *rows = has_column(frame, 0) ? frame.expression->rows : NULL;
-    while (rows && (rows->kind == ROWS_FILTER || rows->is_beside))
-        rows = rows->left;
-    return rows && rows->kind == ROWS_GROUP;
 }
 
 dk_nulls dk_frame_column_nulls(dk_frame frame, int32_t i)

@@ -279,7 +279,6 @@ static dk_status asking(dk_context *dk, struct trial *trial)
     assert_int_equal(dk_frame_index_type(df), DK_TIMESTAMP);
     assert_false(dk_frame_has_row_numbers(df));
     assert_false(dk_frame_has_effects(df));
-    assert_false(dk_frame_has_group_rows(df));
     dk_frame strings = dk_astype(dk_col(df, "count"), DK_TEXT);
     dk_frame objects = dk_with_object_strings(strings, true);
     DK_TRY(built(objects));

@@ -2,15 +2,14 @@
 from __future__ import annotations
 
 import itertools
-import operator
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any
 
 import pandas as pd
 
 from ... import _abi
 from ..._computing._collections import plan_on_threads
-from ..._conversion import _axes, _labels
+from ..._conversion import _labels
 from .._calls._arguments import operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._native import native_concat
@@ -20,14 +19,11 @@ from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 from .._functions._level_alignment import concat_by_partition, is_plain_index, with_categories_of
 from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
-from .._functions._numbered import numbers_of
 from .._functions._rowwise import by_position, rowwise
 from .._types._categories import as_values_unless_equal
 from .._types._integers import with_exact_columns, with_exact_indexes
 from ._dask_collections import own_rows
 from ._object_keys import as_objects, have_common_type
-
-INPUT_ROWS_MAX = 2**40  # so that one integer holds the number of an input and the position of its row
 
 
 def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_unknown_divisions: bool = False,
@@ -36,9 +32,8 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     """Concatenates dataframes or series, vertically or side by side.
 
     With ``axis=0``, each input keeps its partitions. With ``axis=1``, the rows are aligned on the index. Unless the inputs derive
-    from the same rows, their index values must be unique. The result is sorted by index if all inputs are. Otherwise the index
-    values come in the order of their first appearance, but as in pandas, indexes of timestamps that differ are sorted. Results of
-    ``map_partitions`` may have duplicate index values if their indexes are all identical.
+    from the same rows, their index values must be unique, and the result is sorted by index. Results of ``map_partitions`` may
+    have duplicate index values if their indexes are all identical, and then keep their order.
 
     With ``axis=1``, an index of unknown, unordered categories becomes a string index.
 
@@ -116,69 +111,32 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
             given = [one.rename_axis(list(names)) for one in given]
     if ignore_order and not side_by_side and len(given) > 1:
         given = with_united_categories([operand(one) for one in given])
-    if side_by_side:
-        made = concat_columns(with_own_names([operand(one) for one in given]), join, keeps_order=not sort)
+    if side_by_side and (ignore_index or sort):
+        made = concat(given, axis, join)
         made = made._renamed(list(range(len(made._names())))) if ignore_index else made
         return made.sort_index() if sort else made
     if sort:
         made = concat(given, axis, join, ignore_index=ignore_index)
         return made[sorted(made._names(), key=lambda name: (isinstance(name, str), name))] if made.ndim == 2 else made
-    lazy = with_exact_integers(with_equal_categories([operand(one) for one in given]))
-    if not ignore_index and have_other_levels(lazy):
+    lazy = [operand(one) for one in given]
+    lazy = with_own_names(lazy) if side_by_side else with_exact_integers(with_equal_categories(lazy))
+    if not side_by_side and not ignore_index and have_other_levels(lazy):
         return by_levels_as_columns(lazy, join)
+    if side_by_side and join == "outer":
+        if (joined := concat_by_partition(lazy)) is not None:
+            return joined
     lazy = lazy if ignore_index else with_exact_indexes(lazy)
-    wrap = new_series if all(isinstance(one, SeriesBase) for one in lazy) else new_frame
+    if side_by_side and may_share_repeated_index(lazy):
+        return joined_unless_index_repeats(lazy, join)
+    are_columns = not side_by_side and all(isinstance(one, SeriesBase) for one in lazy)
+    wrap = new_series if are_columns else new_frame
     try:
-        return wrap(native_concat(lazy, False, join == "inner", ignore_index))
+        made = wrap(native_concat(lazy, side_by_side, join == "inner", ignore_index))
     except (TypeError, ValueError):
-        lazy = with_object_columns(lazy)
-        lazy = lazy if ignore_index else with_object_indexes(lazy, of_tuples=True)
-        return wrap(native_concat(lazy, False, join == "inner", ignore_index))
-
-
-def concat_columns(frames: list[Any], join: str, keeps_order: bool) -> Any:
-    if join == "outer" and (made := concat_by_partition(frames)) is not None:
-        return made
-    frames = with_exact_indexes(frames)
-    if may_share_repeated_index(frames):
-        return joined_unless_index_repeats(frames, join)
-    return joined_in_order(frames, join) if keeps_order else joined_on_index(frames, join)
-
-
-def joined_on_index(frames: list[Any], join: str) -> Any:
-    """An outer join is sorted by the index. An inner one has the order of the first input."""
-    try:
-        made = new_frame(native_concat(frames, True, join == "inner"))
-    except (TypeError, ValueError):
-        frames = with_object_indexes(frames, of_tuples=False)
-        made = new_frame(native_concat(frames, True, join == "inner"))
-    return with_categories_of(made, frames) if join == "outer" else made
-
-
-def joined_in_order(frames: list[Any], join: str) -> Any:
-    """The join of sorted inputs is sorted, as in Dask. Otherwise index values come as they first appear, as in pandas."""
-    made = joined_on_index(frames, join)
-    if join == "inner" or not any(have_other_rows(frames[0], one) for one in frames) or all(
-            one.known_divisions or _abi.dk_frame_has_group_rows(one._frame) for one in frames):
-        return made
-    keys = [f"\x7fposition{i}" for i in range(len(frames))]
-    frames = [one if one.ndim == 2 else one.to_frame() for one in frames]
-    joined = joined_on_index([one._assigned({key: numbers_of(one) + i * INPUT_ROWS_MAX})
-                              for i, (one, key) in enumerate(zip(frames, keys, strict=True))], join)
-    positions = [joined[key] for key in keys]
-    if is_plain_index(made) and made.index.dtype.kind == "M":  # which pandas sorts unless they are identical
-        keeps_order = folded(operator.and_, [one - i * INPUT_ROWS_MAX == positions[0] for i, one in enumerate(positions)]).all()
-    else:
-        keeps_order = folded(operator.or_, [one < one.cummax() for one in positions]).any()
-    first = folded(lambda left, right: left.fillna(right), positions)
-    joined = joined._assigned({keys[0]: first.where(keeps_order, numbers_of(joined))})
-    return _axes.with_axis_of(joined.sort_values(keys[0])[made._names()], made)
-
-
-def folded(combine: Callable[[Any, Any], Any], columns: list[Any]) -> Any:
-    """functools.reduce() as a balanced tree, since the depth of an expression is limited."""
-    half = len(columns) // 2
-    return combine(folded(combine, columns[:half]), folded(combine, columns[half:])) if half else columns[0]
+        lazy = lazy if side_by_side else with_object_columns(lazy)
+        lazy = lazy if ignore_index else with_object_indexes(lazy, of_tuples=not side_by_side)
+        made = wrap(native_concat(lazy, side_by_side, join == "inner", ignore_index))
+    return with_categories_of(made, lazy) if side_by_side and join == "outer" else made
 
 
 def with_outer_level(rows: Any, key: Any) -> Any:
@@ -238,8 +196,11 @@ def joined_unless_index_repeats(frames: list[Any], join: str) -> Any:
     """A join refuses index values that repeat. As in pandas, rows go together by position if the indexes are equal. Only the
     computation tells which case it is, so both are planned, and one of them gets no rows."""
     labels, *others = (one.index.to_series() for one in frames)
-    is_by_position = labels.map_partitions(have_equal_indexes, *others, meta=pd.Series([True])).all()
-    joined = joined_in_order([rows_if(~is_by_position, one) for one in frames], join)
+    are_equal = labels.map_partitions(have_equal_indexes, *others, meta=pd.Series([True])).all()
+    is_sorted = labels.is_monotonic_increasing  # then a join would give the same rows
+    unsorted = rows_if(are_equal & ~is_sorted, labels)
+    is_by_position = are_equal & (is_sorted | (unsorted.nunique(dropna=False) < unsorted.size))
+    joined = new_frame(native_concat([rows_if(~is_by_position, one) for one in frames], True, join == "inner"))
     first, *rest = (rows_if(is_by_position, one) for one in frames)
     columns = [*columns_of(first), *(column for one in rest for column in columns_of(by_position(first, one)))]
     placed = labelled(columns, joined._names()).rename_axis(joined.index.name).repartition(npartitions=joined.npartitions)
