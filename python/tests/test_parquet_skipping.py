@@ -160,3 +160,48 @@ def test_damage_in_the_categories_of_skipped_rows_is_reported(tmp_path):
     df = dd.read_parquet(path, categories=["kind"])
     with pytest.raises(ValueError, match="column 'kind'"):
         df[df.n > 2].compute()
+
+
+def random_category_mask(rng, df, kinds, depth):
+    if depth:
+        left, right = (random_category_mask(rng, df, kinds, depth - 1) for _ in range(2))
+        return rng.choice([left | right, left | right, left & right, left & ~right])
+    some = rng.sample(kinds, 2)
+    return rng.choice([lambda: df.kind == some[0], lambda: df.kind != some[0], lambda: df.kind.isin(some), df.kind.isna,
+                       df.kind.notna, lambda: df.kind.isin([some[0], None]), lambda: df.n < rng.randrange(NROWS)])()
+
+
+@pytest.mark.parametrize("options", [{}, {"use_dictionary": False}, None], ids=["dictionary", "plain", "cdask"])
+def test_filters_on_categorical_values(tmp_path, options):
+    """The order of the categories is not that of their strings. Only a dictionary stores it."""
+    kinds = [f"{i:02}é" for i in range(NROWS // 8)]
+    values = [None if 48 <= i < 80 else kinds[i // 8] for i in range(NROWS)]
+    has_dictionary = options != {"use_dictionary": False}
+    rows = pd.DataFrame({"n": range(NROWS), "kind": pd.Categorical(values, kinds[::-1], ordered=has_dictionary)})
+    if options is None:
+        dd.from_pandas(rows, npartitions=10).to_parquet(tmp_path)
+    else:
+        rows.to_parquet(tmp_path / "rows.parquet", row_group_size=24, write_batch_size=8, data_page_size=1,
+                        write_page_index=True, **options)
+    df = dd.read_parquet(tmp_path, split_row_groups=False)
+    assert skipped_rows(df[df.kind == "11é"]) >= NROWS - 48
+    assert skipped_rows(df[df.kind.isin(["29é", "02é", "other"])]) >= NROWS - 72
+    assert skipped_rows(df[df.kind.isna()]) == NROWS - 48
+    whole = df.compute()
+    for seed in range(40):
+        mask = random_category_mask(random.Random(seed), df, [*kinds, "", "other"], seed % 3)
+        pd.testing.assert_frame_equal(df[mask].compute(), whole[mask.compute()], obj=f"seed {seed}")
+
+
+def test_categorical_statistics_of_old_pyarrow_are_ignored(tmp_path):
+    """They describe only the first batch of rows."""
+    path = tmp_path / "rows.parquet"
+    values = ["a", "z", None]
+    pd.DataFrame({"kind": pd.Categorical(values), "string": values}).to_parquet(path)
+    with edited_footer(path) as footer:
+        footer[CREATED_BY] = b"parquet-cpp-arrow version 10.0.1"
+        statistics = chunks(footer, 0)[0][3][12]
+        statistics[MAX_VALUE], statistics[NULL_COUNT] = b"a", 0
+    df = dd.read_parquet(path)
+    assert (len(df[df.kind == "z"]), len(df[df.kind.isna()]), df.kind.count().compute()) == (1, 1, 2)
+    assert skipped_rows(df[df.string == "zz"]) == 3

@@ -22,17 +22,19 @@ struct column_estimate;
 struct source;
 struct source_scan; /* whatever the source's open() makes */
 
-/* What a value is compared with: less (or equal), greater (or equal), equal, or among the keys of a
- * runtime filter (column/kernels/join/key_filter.h). */
+/* How a value is compared with the literal of a condition. */
 enum source_comparison {
     SOURCE_LESS,    /* or equal */
     SOURCE_GREATER, /* or equal */
-    SOURCE_EQUAL,   /* to any row of the literal, whose rows ascend */
-    SOURCE_AMONG,   /* the keys of a runtime filter (column/kernels/join/key_filter.h) */
-    SOURCE_PREFIX,  /* the string begins with the literal */
-    SOURCE_NULL,    /* the null tests have no literal */
+    SOURCE_STRICTLY_LESS,
+    SOURCE_STRICTLY_GREATER,
+    SOURCE_EQUAL,  /* to any row of the literal, whose rows ascend */
+    SOURCE_AMONG,  /* the keys of a runtime filter (column/kernels/join/key_filter.h) */
+    SOURCE_PREFIX, /* the string begins with the literal */
+    SOURCE_NULL,   /* the null tests have no literal */
     SOURCE_NOT_NULL,
-    SOURCE_AND, /* the operators have no column either (conditions.h) */
+    SOURCE_PARTITIONS, /* the literal marks the excluded partitions; no scan gets this one */
+    SOURCE_AND,        /* the operators have no column either (conditions.h) */
     SOURCE_OR
 };
 
@@ -190,6 +192,9 @@ struct source_type {
     bool (*can_narrow)(const struct source *self, int32_t partition);
     /* Called right after open(). */
     void (*narrow)(struct source_scan *scan, int64_t first, int64_t nrows);
+    /* Called right after open(): loads of this column need only have their nulls in the right rows,
+     * and may have any values in the others.   NULL: that saves nothing. */
+    void (*omit_values)(struct source_scan *scan, int32_t column);
     /* `*out` is the scan's, and stays NULL if it has no such work.   Errors: DK_ENOMEM.   NULL: no
      * scan has. */
     dk_status (*work_ahead)(struct source_scan *scan, struct source_ahead **out);

@@ -3,6 +3,7 @@
 #include "column/kernels/join/join.h"
 #include "column/nullable.h"
 #include "column/table.h"
+#include "frame/exec/counted_loads.h"
 #include "frame/exec/scan_statistics.h"
 #include "frame/exec/join_build.h"
 #include "frame/exec/join_probe.h"
@@ -308,7 +309,7 @@ static dk_status open_scan(struct walk *walk, dk_error *err)
         type->narrow(scan, input->first_row, input->nrows);
     walk->morsel.scan = scan;
     walk->nconditions = skip_conditions(program, input, walk->conditions);
-    return DK_OK;
+    return counted_loads_omit_values(&walk->morsel, err);
 }
 
 /* Strip by strip of the columns: mostly there is one. */

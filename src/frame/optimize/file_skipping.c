@@ -2,182 +2,129 @@
  * which no row can pass a filter leave the plan, so no task opens them. Where the partitions of the
  * scan are observed, they stay without their rows. */
 #include "column/nullable.h"
+#include "frame/exec/mask_conditions.h"
 #include "frame/optimize/partition_pruning.h"
-#include "frame/optimize/predicates.h"
 #include "frame/optimize/rewrite.h"
 #include "frame/optimize/rules.h"
 #include "frame/optimize/scan_filters.h"
 #include "graph/context.h"
-
-/* Expressions are DAGs, and are walked here as trees. */
-#define PREDICATES_MAX 256
-/* Longer lists of isin() are not compared with the bounds of each file. */
-#define MEMBERS_MAX 1024
+#include "io/conditions.h"
 
 struct skipping {
     struct dag *dag;
     const struct rowset *scan;
-    int npredicates;
+    const struct column_function *less, *less_or_equal;
+    struct vec result; /* of one comparison */
+    /* The subject of the current test: */
+    int32_t partition;
+    int32_t file;
+    struct source_statistics known;
 };
 
-static bool *new_marks(const struct skipping *skipping)
+/* ---- masks ---- */
+
+static const void *input_of_col(void *self, const void *call, int32_t i)
 {
-    return dag_alloc(skipping->dag, (size_t)skipping->scan->npartitions);
+    (void)self;
+    return ((const struct col *)call)->inputs[i];
 }
 
-static int32_t file_of_partition(const struct skipping *skipping, int32_t partition)
+static struct mask_node describe_col(void *self, const void *node)
 {
-    const struct source *source = skipping->scan->source;
-    int32_t nth = 0;
-    return source->type->file_of(source, partition, &nth);
+    const struct col *col = node;
+    (void)self;
+    if (col->kind == COL_CALL)
+        return (struct mask_node){.function = col->function, .ninputs = col->ninputs};
+    if (col->kind == COL_LITERAL)
+        return (struct mask_node){.literal = &col->literal->view};
+    if (col->kind != COL_SOURCE)
+        return (struct mask_node){0};
+    return (struct mask_node){.is_column = true,
+                              .is_categorical = type_plain(col->type) == DK_CATEGORY,
+                              .column = col->number};
+}
+
+/* Partition values are known exactly, so any mask over them is computed. */
+static const struct view *excluded_by_keys(void *self, const void *node)
+{
+    const struct skipping *skipping = self;
+    const struct col *mask = node;
+    if (!mask->rows || mask->kind == COL_SCALAR || type_plain(mask->type) != DK_BOOL)
+        return NULL;
+    bool *are_excluded = dag_alloc(skipping->dag, (size_t)skipping->scan->npartitions);
+    struct view *view = dag_alloc(skipping->dag, sizeof(*view));
+    if (!are_excluded || !view ||
+        !exclude_by_keys(skipping->dag, skipping->scan, mask, are_excluded))
+        return NULL;
+    *view =
+        (struct view){.type = DK_BOOL, .nrows = skipping->scan->npartitions, .data = are_excluded};
+    return view;
 }
 
 /* ---- statistics ---- */
 
-static void exclude_contents(const struct skipping *skipping, const struct source_statistics *known,
-                             enum source_contents contents, bool *are_excluded)
+/* The kernel of the filter compares, so both agree on mixed types. */
+static bool is_outside(void *self, enum bound_side side, const struct view *value, bool or_equal)
 {
-    for (int32_t i = 0; known->contents && i < skipping->scan->npartitions; i++)
-        are_excluded[i] |= known->contents[file_of_partition(skipping, i)] == contents;
-}
-
-/* Excludes the files whose bound is known, and fails the comparison with `literal`. The kernel of
- * the filter decides that, so both agree on mixed types. */
-static void exclude_bounds(const struct skipping *skipping, const struct view *bounds,
-                           const char *comparison, const struct view *literal, bool *are_excluded)
-{
-    const struct column_function *function = function_find(comparison);
-    struct vec passes;
-    if (!bounds)
-        return;
-    vec_init(&passes, skipping->dag->dk->memory, DK_BOOL);
+    struct skipping *skipping = self;
+    const struct view *bounds = side == BOUND_MIN ? skipping->known.min : skipping->known.max;
+    if (!bounds || !view_is_valid(bounds, skipping->file))
+        return false;
+    const struct view bound = view_slice(bounds, skipping->file, 1);
+    const struct view *below[] = {value, &bound}, *above[] = {&bound, value};
+    const struct column_function *function = or_equal ? skipping->less_or_equal : skipping->less;
     dk_status status =
-        function->kernel(function, (const struct view *[]){bounds, literal}, 2, &passes, NULL);
-    for (int32_t i = 0; status == DK_OK && i < skipping->scan->npartitions; i++) {
-        int32_t file = file_of_partition(skipping, i);
-        are_excluded[i] |= view_is_valid(bounds, file) && !((const uint8_t *)passes.data)[file];
-    }
-    vec_deinit(&passes);
+        function->kernel(function, side == BOUND_MIN ? below : above, 2, &skipping->result, NULL);
     if (status == DK_ENOMEM)
         skipping->dag->status = status;
+    return status == DK_OK && *(const uint8_t *)skipping->result.data;
 }
 
-static void exclude_unequal(const struct skipping *skipping, const struct source_statistics *known,
-                            const struct view *literal, bool *are_excluded)
+/* A partition counts as one row. */
+static int64_t excluded_by_log(void *self, const struct source_condition *condition)
 {
-    exclude_bounds(skipping, known->min, "le", literal, are_excluded);
-    exclude_bounds(skipping, known->max, "ge", literal, are_excluded);
-}
-
-static bool are_comparable(dk_type a, dk_type b)
-{
-    return a == b || (type_is_integer(a) && b == DK_INT64) || times_are_alike(a, b);
-}
-
-static void exclude_nonmembers(const struct skipping *skipping,
-                               const struct source_statistics *known, const struct view *members,
-                               bool *are_excluded)
-{
-    size_t count = (size_t)skipping->scan->npartitions;
-    bool *lack_all = new_marks(skipping), *lack_one = new_marks(skipping);
-    if (!lack_all || !lack_one || !known->min || members->nrows > MEMBERS_MAX ||
-        !are_comparable(known->min->type, members->type))
-        return;
-    memset(lack_all, true, count);
-    for (int64_t k = 0; k < members->nrows; k++) {
-        struct view member = view_slice(members, k, 1);
-        memset(lack_one, false, count);
-        exclude_unequal(skipping, known, &member, lack_one);
-        for (size_t i = 0; i < count; i++)
-            lack_all[i] &= lack_one[i];
-    }
-    for (size_t i = 0; i < count; i++)
-        are_excluded[i] |= lack_all[i];
-}
-
-/* ---- predicates ---- */
-
-/* False: it is no column of the scan. */
-static bool find_statistics(const struct skipping *skipping, const struct col *col,
-                            struct source_statistics *out)
-{
+    struct skipping *skipping = self;
     const struct source *source = skipping->scan->source;
-    return col->kind == COL_SOURCE && source->type->file_statistics(source, col->number, out);
+    struct source_statistics *known = &skipping->known;
+    if (condition->comparison == SOURCE_PARTITIONS)
+        return ((const bool *)condition->literal->data)[skipping->partition];
+    source->type->file_statistics(source, condition->column, known);
+    int contents = known->contents ? known->contents[skipping->file] : SOURCE_ANY_CONTENTS;
+    if (condition->comparison == SOURCE_NULL) /* null counts leave NaN out */
+        return contents == SOURCE_NO_NULLS &&
+               !type_is_float(type_plain(source->type->column(source, condition->column, NULL)));
+    struct value_bounds bounds = {.is_outside = is_outside, .self = skipping};
+    if (known->min && known->min->type == DK_TEXT && view_is_valid(known->min, skipping->file))
+        bounds.min_string = word_at(known->min, skipping->file);
+    return contents == SOURCE_ONLY_NULLS || !condition_may_hold(condition, &bounds);
 }
 
-/* Null counts leave NaN out. */
-static void exclude_by_null_test(const struct skipping *skipping, const struct col *call,
-                                 bool *are_excluded)
+/* Marks the partitions in which no row passes all conjuncts. */
+static void exclude_by(struct dag *dag, const struct rowset *scan, const struct col_list *conjuncts,
+                       bool *are_excluded)
 {
-    struct source_statistics known;
-    if (!find_statistics(skipping, call->inputs[0], &known))
-        return;
-    if (is_call_of(call, FUNCTION_NOTNA))
-        exclude_contents(skipping, &known, SOURCE_ONLY_NULLS, are_excluded);
-    else if (is_call_of(call, FUNCTION_ISNA) && !type_is_float(type_plain(call->inputs[0]->type)))
-        exclude_contents(skipping, &known, SOURCE_NO_NULLS, are_excluded);
-}
-
-static void exclude_by_comparison(const struct skipping *skipping, const struct col *call,
-                                  bool *are_excluded)
-{
-    struct source_statistics known;
-    bool is_mirrored = call->inputs[0]->kind == COL_LITERAL, drops_nulls = true;
-    const struct col *literal = call->inputs[!is_mirrored];
-    if (literal->kind != COL_LITERAL || view_count_missing(&literal->literal->view) ||
-        !find_statistics(skipping, call->inputs[is_mirrored], &known))
-        return;
-    const struct view *value = &literal->literal->view;
-    const struct column_function *function = call->function;
-    bool is_less = (function->id == FUNCTION_LT || function->id == FUNCTION_LE) != is_mirrored;
-    if (is_call_of(call, FUNCTION_ISIN) && !is_mirrored)
-        exclude_nonmembers(skipping, &known, value, are_excluded);
-    else if (is_call_of(call, FUNCTION_EQ) && value->nrows == 1)
-        exclude_unequal(skipping, &known, value, are_excluded);
-    else if (function_compares_order(function) && value->nrows == 1)
-        exclude_bounds(skipping, is_less ? known.min : known.max,
-                       is_mirrored ? function->mirrored : function->name, value, are_excluded);
-    else
-        drops_nulls = false;
-    if (drops_nulls)
-        exclude_contents(skipping, &known, SOURCE_ONLY_NULLS, are_excluded);
-}
-
-static void exclude_by(struct skipping *skipping, const struct col *mask, bool *are_excluded);
-
-static void exclude_by_either(struct skipping *skipping, const struct col *const *operands,
-                              bool *are_excluded)
-{
-    bool *by_first = new_marks(skipping), *by_second = new_marks(skipping);
-    if (!by_first || !by_second)
-        return;
-    exclude_by(skipping, operands[0], by_first);
-    exclude_by(skipping, operands[1], by_second);
-    for (int32_t i = 0; i < skipping->scan->npartitions; i++)
-        are_excluded[i] |= by_first[i] && by_second[i];
-}
-
-/* Marks the partitions in which `mask` is true in no row. */
-static void exclude_by(struct skipping *skipping, const struct col *mask, bool *are_excluded)
-{
-    const struct col *const *both = predicate_operands(mask, FUNCTION_AND);
-    const struct col *const *either = predicate_operands(mask, FUNCTION_OR);
-    if (++skipping->npredicates > PREDICATES_MAX ||
-        exclude_by_keys(skipping->dag, skipping->scan, mask, are_excluded) ||
-        mask->kind != COL_CALL)
-        return;
-    if (both) {
-        exclude_by(skipping, both[0], are_excluded);
-        exclude_by(skipping, both[1], are_excluded);
-    } else if (either) {
-        exclude_by_either(skipping, either, are_excluded);
-    } else if (is_call_of(mask, FUNCTION_MISSING_OF)) { /* which only turns some rows null */
-        exclude_by(skipping, mask->inputs[0], are_excluded);
-    } else if (mask->ninputs == 1) {
-        exclude_by_null_test(skipping, mask, are_excluded);
-    } else if (mask->ninputs == 2) {
-        exclude_by_comparison(skipping, mask, are_excluded);
+    struct source_condition conditions[MASK_VISITS_MAX];
+    struct skipping skipping = {.dag = dag,
+                                .scan = scan,
+                                .less = function_find("lt"),
+                                .less_or_equal = function_find("le")};
+    struct mask_search search = {.self = &skipping,
+                                 .describe = describe_col,
+                                 .input = input_of_col,
+                                 .excluded_partitions = excluded_by_keys,
+                                 .out = conditions,
+                                 .capacity = MASK_VISITS_MAX};
+    for (int32_t i = 0; i < conjuncts->count && dag->status == DK_OK; i++)
+        mask_add_condition(&search, conjuncts->items[i]);
+    vec_init(&skipping.result, dag->dk->memory, DK_BOOL);
+    for (int32_t i = 0; i < scan->npartitions && dag->status == DK_OK; i++) {
+        int32_t nth = 0;
+        skipping.partition = i;
+        skipping.file = scan->source->type->file_of(scan->source, i, &nth);
+        are_excluded[i] =
+            conditions_count_excluded(conditions, search.count, excluded_by_log, &skipping) > 0;
     }
+    vec_deinit(&skipping.result);
 }
 
 /* ---- the rule ---- */
@@ -206,13 +153,13 @@ static bool needs_all_rows(const struct dag_node *node)
 
 static void skip_in_scan(struct dag *dag, struct dag_node *node)
 {
-    struct skipping skipping = {dag, node->rows, 0};
     struct col_list conjuncts = {0};
     scan_filters(dag, node, needs_all_rows, &conjuncts);
-    bool *are_excluded = conjuncts.count ? new_marks(&skipping) : NULL;
-    for (int32_t i = 0; are_excluded && i < conjuncts.count && dag->status == DK_OK; i++)
-        exclude_by(&skipping, conjuncts.items[i], are_excluded);
-    if (are_excluded && memchr(are_excluded, true, (size_t)node->rows->npartitions))
+    bool *are_excluded = conjuncts.count ? dag_alloc(dag, (size_t)node->rows->npartitions) : NULL;
+    if (!are_excluded)
+        return;
+    exclude_by(dag, node->rows, &conjuncts, are_excluded);
+    if (memchr(are_excluded, true, (size_t)node->rows->npartitions))
         edit_replace(dag, node, skip_files, are_excluded);
 }
 

@@ -66,7 +66,7 @@ static int compare_bound(const struct parquet_element *element, dk_type type,
                          struct parquet_bytes bound, const struct view *literal)
 {
     int64_t value = 0;
-    bool is_text = type == DK_TEXT;
+    bool is_text = type == DK_TEXT || type == DK_CATEGORY;
     if (type_is_logical(type))
         return compare_logical(element, type, bound, literal);
     if (!bound.data || view_is_null(literal, 0) || is_text != (literal->type == DK_TEXT))
@@ -99,23 +99,18 @@ static bool may_be_among(const struct parquet_element *element, dk_type type,
         filter, &(struct view){.type = type_plain(type), .nrows = 2, .data = bounds});
 }
 
-/* A binary search of the ascending members for one between the bounds. */
-static bool may_be_member(const struct parquet_element *element, dk_type type,
-                          struct parquet_bytes min, struct parquet_bytes max,
-                          const struct view *members)
+struct stored_bounds {
+    const struct parquet_element *element;
+    dk_type type;
+    struct parquet_bytes min, max;
+};
+
+static bool is_outside(void *self, enum bound_side side, const struct view *value, bool or_equal)
 {
-    int64_t low = 0, high = members->nrows;
-    while (low < high) {
-        int64_t middle = low + (high - low) / 2;
-        const struct view member = view_slice(members, middle, 1);
-        if (compare_bound(element, type, min, &member) > 0)
-            low = middle + 1;
-        else if (compare_bound(element, type, max, &member) < 0)
-            high = middle;
-        else
-            return true;
-    }
-    return false;
+    const struct stored_bounds *stored = self;
+    (void)or_equal; /* compare_bound() is never certain of equality */
+    return side == BOUND_MIN ? compare_bound(stored->element, stored->type, stored->min, value) > 0
+                             : compare_bound(stored->element, stored->type, stored->max, value) < 0;
 }
 
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
@@ -128,13 +123,9 @@ bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
         return true;
     if (condition->comparison == SOURCE_AMONG)
         return may_be_among(element, type, min, max, literal);
-    if (condition->comparison == SOURCE_LESS)
-        return compare_bound(element, type, min, literal) <= 0;
-    if (condition->comparison == SOURCE_GREATER)
-        return compare_bound(element, type, max, literal) >= 0;
-    if (condition->comparison == SOURCE_PREFIX && min.nbytes > word_at(literal, 0).nbytes)
-        min.nbytes = word_at(literal, 0).nbytes;
-    return may_be_member(element, type, min, max, literal);
+    struct stored_bounds stored = {element, type, min, max};
+    const struct value_bounds bounds = {is_outside, &stored, {min.data, min.data ? min.nbytes : 0}};
+    return condition_may_hold(condition, &bounds);
 }
 
 bool parquet_chunk_may_fulfil(uint32_t writer_faults, const struct parquet_element *element,
@@ -146,8 +137,8 @@ bool parquet_chunk_may_fulfil(uint32_t writer_faults, const struct parquet_eleme
         return parquet_may_fulfil(element, type, chunk->statistics.min, chunk->statistics.max,
                                   condition);
     /* Null counts leave out a NaT that is stored as a number. Floats may be stored as integers. */
-    bool is_counted =
-        type == DK_TEXT || type == DK_BOOL || type_is_integer(type) || type_is_float(type);
+    bool is_counted = type == DK_TEXT || type == DK_CATEGORY || type == DK_BOOL ||
+                      type_is_integer(type) || type_is_float(type);
     return !is_counted ||
            !parquet_trust_count(writer_faults, element, chunk->nvalues, chunk, &nvalues) ||
            nvalues < chunk->nvalues;

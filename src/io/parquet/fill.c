@@ -131,6 +131,22 @@ void parquet_fill_spread_codes(struct vec *vec, int64_t at, int64_t n, const uin
            null_code);
 }
 
+dk_status parquet_fill_validity(struct vec *vec, int64_t at, int64_t n, const uint8_t *there)
+{
+    if (vec->type == DK_TEXT) {
+        DK_TRY(vec_reserve_text(vec, SHORT_NBYTES));
+        for (int64_t i = 1, end = (int64_t)vec->pool_nbytes; i <= n; i++)
+            vec->offsets[at + i] = end;
+        vec->nrows = at + n;
+    } else if (n) {
+        size_t width = type_nbytes(vec->type);
+        memset((char *)vec->data + (size_t)at * width, 0, (size_t)n * width);
+    }
+    if (there)
+        mark_missing(vec, at, n, there);
+    return DK_OK;
+}
+
 void parquet_fill_take(void *out, const void *values, size_t width, const uint32_t *places,
                        int64_t n)
 {

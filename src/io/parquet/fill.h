@@ -12,6 +12,10 @@ void parquet_fill_spread(struct vec *vec, int64_t at, int64_t n, const uint8_t *
 /* The same for dictionary codes. Rows without one get `null_code`. */
 void parquet_fill_spread_codes(struct vec *vec, int64_t at, int64_t n, const uint8_t *there,
                                const uint32_t *codes, uint32_t null_code);
+/* Gives these rows only their validity (`there` NULL: all are valid), with zeros or empty strings.
+ * `vec` has room for them, and holds no floats.   Errors: DK_ENOMEM. */
+dk_status parquet_fill_validity(struct vec *vec, int64_t at, int64_t n,
+                                const uint8_t *there) DK_NODISCARD;
 
 /* Values by their places: `out[i] = values[places[i]]`, of `width` bytes. `out` may be
  * `values` if the places ascend. */

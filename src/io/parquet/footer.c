@@ -219,11 +219,11 @@ static dk_status parse_footer(struct parquet_footer *footer, struct parquet_byte
     if (status == DK_OK && !in.overrun && notes.pandas.nbytes)
         status = repair_index_names(footer, &notes.pandas);
     if (status == DK_OK && !in.overrun)
-        check_statistics(footer, notes.created_by);
-    if (status == DK_OK && !in.overrun)
         status = parquet_arrow_read(footer, notes.arrow);
     if (status == DK_OK && !in.overrun)
         status = parquet_pandas_read(footer, notes.pandas);
+    if (status == DK_OK && !in.overrun)
+        check_statistics(footer, notes.created_by);
     if (status == DK_ENOTSUP) {
         status = nested_refuse_depth(err);
         error_prefix(err, "%s", path);

@@ -117,12 +117,13 @@ static dk_status load_page(struct parquet_reader *reader, dk_error *err)
     struct parquet_bytes bytes = {0};
     if (reader->is_loaded)
         return DK_OK;
-    if (has_codes(page))
+    if (has_codes(page) && !reader->omits_values)
         DK_TRY(parquet_dictionary_read(reader, err));
     DK_TRY(parquet_pages_load(&reader->pages, page, &bytes, err));
     DK_TRY(cut_levels(reader, &bytes, err));
-    DK_TRY(parquet_values_open(&reader->values, reader->memory, reader->element, page->encoding,
-                               bytes, page->nvalues, err));
+    if (!reader->omits_values)
+        DK_TRY(parquet_values_open(&reader->values, reader->memory, reader->element, page->encoding,
+                                   bytes, page->nvalues, err));
     reader->is_loaded = true;
     return DK_OK;
 }
@@ -191,7 +192,7 @@ static dk_status skip_rows(struct parquet_reader *reader, int64_t n, dk_error *e
             part = part < PARQUET_BATCH ? part : PARQUET_BATCH;
             DK_TRY(load_page(reader, err));
             DK_TRY(take_levels(reader, part, &nthere, err));
-            if (!parquet_values_skip(&reader->values, nthere))
+            if (!reader->omits_values && !parquet_values_skip(&reader->values, nthere))
                 return too_short(err);
         }
         reader->left -= part;
@@ -514,6 +515,9 @@ static dk_status fill_part(struct parquet_reader *reader, struct part *part, str
     choose(reader->room, part, nthere);
     reader->left -= part->n;
     reader->row += part->n;
+    if (reader->omits_values)
+        return parquet_fill_validity(out, at, part->nrows, part->there) == DK_OK ? DK_OK
+                                                                                 : error_nomem(err);
     if (reader->codes)
         return fill_codes(reader, part, nthere, out, at, err);
     if (reader->type == DK_CATEGORY)
@@ -539,6 +543,8 @@ static int64_t count_before(const int32_t *rows, int64_t nrows, int64_t end)
 static dk_status load_rows(struct parquet_reader *reader, int64_t first, const int32_t *rows,
                            int64_t nrows, struct vec *out, int64_t at, dk_error *err)
 {
+    if (reader->omits_pages)
+        return parquet_fill_validity(out, at, nrows, NULL) == DK_OK ? DK_OK : error_nomem(err);
     for (int64_t done = 0; done < nrows;) {
         struct part part = {.rows = rows ? rows + done : NULL, .nrows = nrows - done};
         int64_t begin = first + (rows ? rows[done] : done);

@@ -322,6 +322,15 @@ static const struct parquet_group *find_next_group(struct parquet_scan *scan)
     return &groups[scan->group];
 }
 
+static bool has_no_nulls(const struct parquet_scan *scan, const struct parquet_reader *reader,
+                         const struct parquet_group *group)
+{
+    int64_t nvalues = 0;
+    return parquet_trust_count(scan->footer->writer_faults, reader->element, group->nrows,
+                               &group->chunks[reader->place], &nvalues) &&
+           nvalues == group->nrows;
+}
+
 /* All columns go on with the group of the batch. */
 static void begin_group(struct parquet_scan *scan)
 {
@@ -336,6 +345,7 @@ static void begin_group(struct parquet_scan *scan)
         if (reader->element)
             parquet_reader_begin(reader, &group->chunks[reader->place], group->nrows,
                                  scan->footer->begin);
+        reader->omits_pages = reader->omits_values && has_no_nulls(scan, reader, group);
     }
     scan->begun = scan->group;
 }
@@ -467,6 +477,16 @@ static bool tells_order(const struct parquet_scan *scan, int32_t column)
 
 /* ---- columns ---- */
 
+/* A NaN is missing without being null, and the codes of a categorical need their categories. */
+void parquet_scan_omit_values(struct source_scan *self, int32_t column)
+{
+    struct parquet_scan *scan = (struct parquet_scan *)self;
+    struct parquet_reader *reader = &scan->readers[column];
+    reader->omits_values = reader->element && !type_is_float(reader->stored) &&
+                           reader->type != DK_CATEGORY && !tells_order(scan, column) &&
+                           !parquet_may_have_nans(reader->element);
+}
+
 /* The row of its group that the batch begins with. */
 static int64_t first_of_batch(const struct parquet_scan *scan)
 {
@@ -554,7 +574,7 @@ dk_status parquet_scan_load_codes(struct source_scan *self, int32_t lane, int32_
     struct parquet_scan *scan = (struct parquet_scan *)self;
     struct parquet_reader *reader = &scan->readers[column];
     codes->nrows = 0;
-    if (!reader->element || tells_order(scan, column))
+    if (!reader->element || reader->omits_values || tells_order(scan, column))
         return parquet_scan_load_beside(self, lane, column, rows, nrows, vec, err);
     DK_TRY(take_lane(scan, lane, reader, err));
     DK_TRY(find_stored_rows(scan, lane, &rows, nrows, err));

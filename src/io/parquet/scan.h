@@ -28,6 +28,7 @@ dk_status parquet_scan_load_codes(struct source_scan *self, int32_t lane, int32_
 dk_status parquet_scan_append(struct source_scan *self, int32_t column, int64_t nrows,
                               struct vec *vec, dk_error *err) DK_NODISCARD;
 void parquet_scan_narrow(struct source_scan *self, int64_t first, int64_t nrows);
+void parquet_scan_omit_values(struct source_scan *self, int32_t column);
 void parquet_scan_again(struct source_scan *self);
 int64_t parquet_scan_nbytes(const struct source_scan *self);
 void parquet_scan_close(struct source_scan *self);

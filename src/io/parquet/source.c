@@ -422,6 +422,7 @@ const struct source_type parquet_files = {
     .open = parquet_scan_open,
     .can_narrow = can_narrow,
     .narrow = parquet_scan_narrow,
+    .omit_values = parquet_scan_omit_values,
     .skip = parquet_scan_skip,
     .next = parquet_scan_next,
     .load = parquet_scan_load,

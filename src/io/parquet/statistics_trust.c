@@ -20,7 +20,8 @@ enum fault {
     UNSTATED_ORDER = 1 << 5,         /* uses the type's order, but writes no column_orders */
     UNSTATED_EXACTNESS = 1 << 6,     /* may be inexact without saying so */
     WRONG_DICTIONARY_NULLS = 1 << 7, /* null counts of dictionary-encoded chunks */
-    WRONG_DECIMALS = 1 << 8 /* of fixed length, which writers of wrong strings get wrong, too */
+    WRONG_DECIMALS = 1 << 8,    /* of fixed length, which writers of wrong strings get wrong, too */
+    WRONG_CATEGORICALS = 1 << 9 /* bounds and null counts of columns that were categorical */
 };
 
 #define VERSION(major, minor) ((major)*1000 + (minor))
@@ -46,6 +47,9 @@ static const struct {
     {"parquet-cpp", VERSION(1, 5), WRONG_FLOATS | WRONG_DECIMALS | WRONG_DICTIONARY_NULLS},
     {"parquet-cpp", VERSION(4, 0), WRONG_DECIMALS | WRONG_DICTIONARY_NULLS},
     {"parquet-cpp", VERSION(6, 0), WRONG_DICTIONARY_NULLS},
+    /* Only the first batch of a dictionary array counts (GH-15042), and version 11 still has
+     * wrong page statistics (GH-34106). */
+    {"parquet-cpp", VERSION(12, 0), WRONG_CATEGORICALS},
     {"parquet-cpp", ANY_VERSION, 0},
     {"parquet-rs", ANY_VERSION, 0},
     /* Merging leaves out pages with a NaN, compares unsigned integers as signed, and takes a string
@@ -199,6 +203,11 @@ static bool is_null_count(const struct parquet_element *element, int64_t count, 
     return count >= 0 && count <= (element->repetition == PARQUET_REQUIRED ? 0 : nrows);
 }
 
+static bool is_wrong_categorical(uint32_t faults, const struct parquet_element *element)
+{
+    return element->is_category && (faults & WRONG_CATEGORICALS);
+}
+
 static bool has_sound_bounds(uint32_t faults, const struct parquet_element *element,
                              const struct parquet_chunk *chunk)
 {
@@ -235,6 +244,7 @@ void parquet_trust_chunk(uint32_t writer_faults, const struct parquet_element *e
     struct parquet_statistics *statistics = &chunk->statistics;
     bool are_counts_sound =
         chunk->physical == element->physical && chunk->nvalues == nrows &&
+        !is_wrong_categorical(writer_faults, element) &&
         (statistics->null_count == -1 || is_null_count(element, statistics->null_count, nrows));
     if (!are_counts_sound || statistics->null_count == nrows ||
         !has_sound_bounds(writer_faults, element, chunk))
@@ -245,15 +255,20 @@ void parquet_trust_chunk(uint32_t writer_faults, const struct parquet_element *e
         statistics->min.data && are_bounds_exact(writer_faults, element, statistics);
 }
 
+bool parquet_may_have_nans(const struct parquet_element *element)
+{
+    return fault_of_type(element) == WRONG_FLOATS || element->meaning == MEANS_HALF;
+}
+
 bool parquet_trust_count(uint32_t writer_faults, const struct parquet_element *element,
                          int64_t nrows, const struct parquet_chunk *chunk, int64_t *nvalues)
 {
     int64_t null_count = chunk->statistics.null_count;
     uint32_t doubts = UNSTATED_EXACTNESS |
                       (chunk->has_dictionary ? WRONG_DICTIONARY | WRONG_DICTIONARY_NULLS : 0);
-    bool may_have_nans = fault_of_type(element) == WRONG_FLOATS || element->meaning == MEANS_HALF;
     /* Some writers count all rows as null when they have no bounds. Such a chunk is soon read. */
-    if (may_have_nans || (writer_faults & doubts) || null_count < 0 || null_count >= nrows)
+    if (parquet_may_have_nans(element) || (writer_faults & doubts) || null_count < 0 ||
+        null_count >= nrows)
         return false;
     *nvalues = nrows - null_count;
     return true;
@@ -286,7 +301,8 @@ void parquet_trust_pages(uint32_t writer_faults, const struct parquet_element *e
                          struct parquet_index *index)
 {
     struct parquet_indexed_page *pages = index->pages.data;
-    bool is_wrong = (writer_faults & fault_of_type(element)) ||
+    bool is_wrong = is_wrong_categorical(writer_faults, element) ||
+                    (writer_faults & fault_of_type(element)) ||
                     ((writer_faults & WRONG_DICTIONARY) && chunk->has_dictionary);
     if (is_wrong || !has_type_order(writer_faults, element) ||
         !are_null_counts_sound(element, nrows, chunk, index))

@@ -15,6 +15,9 @@ uint32_t parquet_writer_faults(struct parquet_bytes created_by);
 void parquet_trust_chunk(uint32_t writer_faults, const struct parquet_element *element,
                          int64_t nrows, struct parquet_chunk *chunk);
 
+/* Whether the column stores floats. Null counts and definition levels take a NaN for a value. */
+bool parquet_may_have_nans(const struct parquet_element *element);
+
 /* Whether the statistics that parquet_trust_chunk() has left tell how many values are neither null
  * nor NaN. */
 bool parquet_trust_count(uint32_t writer_faults, const struct parquet_element *element,
