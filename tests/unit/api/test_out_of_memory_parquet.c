@@ -165,6 +165,15 @@ static dk_status skipping_categories(dk_context *dk, struct trial *trial)
     return compute_rows(dk_filter(frame, dk_isna(dk_col(frame, "count"))), 0);
 }
 
+static dk_status counting_strings(dk_context *dk, struct trial *trial)
+{
+    const char *path = flat;
+    dk_frame frame = dk_read_parquet(dk, (dk_names){&path, 1}, NULL);
+    dk_frame kept = dk_filter(frame, dk_notna(dk_col(frame, "count")));
+    (void)trial;
+    return compute_rows(dk_count(dk_col(kept, "name")), 1);
+}
+
 /* The strings stay codes in a function, behind a filter and as the key of groups. */
 static dk_status using_codes(dk_context *dk, struct trial *trial)
 {
@@ -219,6 +228,7 @@ static const struct scenario scenarios[] = {
     {"reading_a_summary", reading_a_summary},
     {"skipping_pages", skipping_pages},
     {"skipping_categories", skipping_categories},
+    {"counting_strings", counting_strings},
     {"using_codes", using_codes},
     {"splitting_a_scan", splitting_a_scan},
     {"using_statistics", using_statistics},
