@@ -12,7 +12,7 @@ from .._expression._kinds import new_frame
 from .._operations._sorting import with_index_of
 from ._by_files import nbytes
 from ._dtype_backend import BACKENDS, with_backend
-from ._file_categories import first_arrow_row, with_one_order
+from ._file_categories import arrow_categories, with_one_order
 from ._file_metadata import arrow_schemas
 from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
@@ -104,6 +104,6 @@ def read_feather(path: Any, columns: Sequence[str] | None = None, use_threads: b
               if one.name in levels or wanted is None or one.name in wanted]
     if fields:
         df = with_extensions(read(False if levels else index, -1 if any(map(is_stream, files)) else size), fields)
-    df = with_one_order(with_noted_types(df, schema, labels), schema, labels, files, first_arrow_row)
+    df = with_one_order(with_noted_types(df, schema, labels), schema, labels, files, arrow_categories)
     df = with_index_of(df if wanted is None else df[[*wanted, *levels]], levels) if levels else df
     return with_backend(df if wanted is None else df[wanted], dtype_backend)

@@ -1,4 +1,4 @@
-"""Gives the ordered categories of several Parquet or Arrow files one order. Each file has its own list of them."""
+"""Gives the ordered categories of Parquet or Arrow files one order. Each file has its own list of them."""
 from __future__ import annotations
 
 import ctypes
@@ -19,33 +19,38 @@ from .._calls._arguments import name_list
 from .._expression._index_levels import with_labels
 from .._expression._kinds import new_frame
 
-# The first rows of a file with those of these columns that it has; None: it has no rows.
-ReadFirst = Callable[[str, list[str]], pa.RecordBatch | None]
+# The categories of a column in a file, and whether they are ordered.
+Categories = tuple[tuple[Any, ...], bool]
+ReadCategories = Callable[[str, list[str], bool], dict[str, Categories]]
 
 
-def first_row(function: Any, options: Any, path: str, names: list[str]) -> pa.RecordBatch | None:
-    """The first row of those of these columns that the file has. It comes with their dictionaries."""
+def read_categories(function: Any, options: Any, path: str, names: list[str], of_all_rows: bool) -> dict[str, Categories]:
+    """The categories of those of these columns that are categorical in the file, as its first row or all rows show them."""
     table, told, error = _abi.table_p(), Told(), _abi.dk_error()
     here = _abi.dk_compute_options(scheduler=b"sync", error=ctypes.pointer(error))
     with told:
         rows = new_frame(function(_context.current(), name_list(path), ctypes.byref(options)))
-        rows = rows[[name for name, dtype in zip(rows._names(), rows._types()) if name in names and dtype == "category"]]
+        names = [name for name, dtype in zip(rows._names(), rows._types()) if name in names and dtype == "category"]
+        rows = rows[names]
+        if of_all_rows and names:  # a filter keeps the categories of the rows that it drops
+            rows = rows[rows[names[0]].isna() & rows[names[0]].notna()]
         _errors.check(_abi.dk_head(rows._frame, 1, ctypes.byref(here), ctypes.byref(table)), error)
         told.texts.clear()  # the dataset's own read has the same warnings
     try:
         batch = _arrow.batch_of(table)
     finally:
         _abi.dk_table_unref(table)
-    return batch if batch.num_rows else None
+    return {name: (tuple(column.dictionary.to_pandas()), column.type.ordered) for name, column in zip(names, batch.columns)
+            if (of_all_rows or batch.num_rows) and pa.types.is_dictionary(column.type)}
 
 
-def first_parquet_row(path: str, names: list[str]) -> pa.RecordBatch | None:
+def parquet_categories(path: str, names: list[str], of_all_rows: bool) -> dict[str, Categories]:
     options = _abi.dk_parquet_options(index_off=True, keys_off=True, blocksize=-1, logical_types=True)
-    return first_row(_abi.dk_read_parquet, options, path, names)
+    return read_categories(_abi.dk_read_parquet, options, path, names, of_all_rows)
 
 
-def first_arrow_row(path: str, names: list[str]) -> pa.RecordBatch | None:
-    return first_row(_abi.dk_read_arrow, _abi.dk_arrow_options(index_off=True, blocksize=-1), path, names)
+def arrow_categories(path: str, names: list[str], of_all_rows: bool) -> dict[str, Categories]:
+    return read_categories(_abi.dk_read_arrow, _abi.dk_arrow_options(index_off=True, blocksize=-1), path, names, of_all_rows)
 
 
 def one_order(orders: list[tuple[Any, ...]]) -> list[Any] | None:
@@ -62,13 +67,17 @@ def one_order(orders: list[tuple[Any, ...]]) -> list[Any] | None:
     return merged if neighbours.issuperset(itertools.pairwise(merged)) else None
 
 
-def common_dtype(name: str, batches: dict[str, pa.RecordBatch]) -> pd.CategoricalDtype | None:
-    """The dtype of a column in all files; None: they agree."""
-    paths: dict[tuple[tuple[Any, ...], bool], str] = {}
-    for path, batch in batches.items():
-        if name in batch.schema.names and pa.types.is_dictionary((column := batch.column(name)).type) and len(column.dictionary):
-            paths.setdefault((tuple(column.dictionary.to_pandas()), column.type.ordered), path)
-    if len(paths) < 2:
+def common_dtype(name: str, first: dict[str, Categories], read: ReadCategories) -> pd.CategoricalDtype | None:
+    """The dtype of a column in all files, whose first rows have the categories `first`; None: they agree."""
+    shown = {one for one in first.values() if one[0]}
+    # Without dictionary encoding, a row shows only its own category.
+    if len(shown) == 1 and all(len(categories) > 1 for categories, _ in first.values()):
+        return None
+    paths: dict[Categories, str] = {}
+    for path, (_, is_ordered) in first.items():
+        if categories := read(path, [name], True)[name][0]:
+            paths.setdefault((categories, is_ordered), path)
+    if len(paths) < 2 and paths.keys() == shown:
         return None
     orders = [categories for categories, _ in paths]
     merged = one_order(orders) if all(is_ordered for _, is_ordered in paths) else None
@@ -79,17 +88,20 @@ def common_dtype(name: str, batches: dict[str, pa.RecordBatch]) -> pd.Categorica
     return pd.CategoricalDtype(list(dict.fromkeys(itertools.chain(*orders))))
 
 
-def with_one_order(rows: Any, schema: pa.Schema, index: list[str], files: list[str], read_first: ReadFirst) -> Any:
+def with_one_order(rows: Any, schema: pa.Schema, index: list[str], files: list[str], read: ReadCategories) -> Any:
     """`rows` of `files`, with the same categories in all partitions where they are ordered."""
-    if len(files) < 2 or not any(map(pa.types.is_dictionary, schema.types)):
+    if not any(map(pa.types.is_dictionary, schema.types)):
         return rows
     types = {**dict.fromkeys(index[:1], rows._index_type), **dict(zip(rows._names(), rows._types()))}
     names = [field.name for field in schema
              if pa.types.is_dictionary(field.type) and field.type.ordered and types.get(field.name) == "category"]
     if not names:
         return rows
-    batches = {path: batch for path in files if (batch := read_first(path, names)) is not None}
-    dtypes = {name: dtype for name in names if (dtype := common_dtype(name, batches)) is not None}
+    first: dict[str, dict[str, Categories]] = {name: {} for name in names}
+    for path in files:
+        for name, categories in read(path, names, False).items():
+            first[name][path] = categories
+    dtypes = {name: dtype for name in names if (dtype := common_dtype(name, first[name], read)) is not None}
     if index and index[0] in dtypes and index[0] not in rows.columns:
         rows = with_labels(rows, operator.methodcaller("astype", dtypes.pop(index[0])))
     return rows.astype(dtypes) if dtypes else rows

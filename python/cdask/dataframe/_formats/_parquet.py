@@ -22,7 +22,7 @@ from .._functions._dispatch import dispatch
 from .._operations._sorting import with_index_of
 from ._by_files import nbytes
 from ._dtype_backend import BACKENDS, with_backend
-from ._file_categories import first_parquet_row, with_one_order
+from ._file_categories import parquet_categories, with_one_order
 from ._file_metadata import parquet_schemas
 from ._file_schemas import foreign_fields, united_schema, with_extensions
 from ._file_systems import with_storage
@@ -117,7 +117,7 @@ class Dataset:
         rows = self.open_columns(names)
         fields = foreign_fields(rows, schema)
         rows = with_noted_types(self.with_fields(fields) if fields else rows, schema, labels)
-        return with_one_order(rows, schema, labels, self.files, first_parquet_row)
+        return with_one_order(rows, schema, labels, self.files, parquet_categories)
 
     def with_fields(self, fields: list[pa.Field]) -> Any:
         """The dataframe with columns that become objects. These take much memory, so each row group is a partition."""
