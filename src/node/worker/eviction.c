@@ -24,8 +24,14 @@ static bool spare(const struct worker_node *node, struct search *search, struct 
     return true;
 }
 
+static bool are_few(const struct worker_node *node, int64_t nbytes)
+{
+    return (double)nbytes <= FEW_RESULTS * (double)node->options.memory_limit;
+}
+
 /* A graph's order puts a task just before its first dependent. So of the older half of the results,
- * the last in that order can wait on disk for longest. */
+ * the last in that order can wait on disk for longest. The newer half is searched only for spared
+ * results, while the others may yet turn out to be few. */
 static struct search search_oldest(const struct worker_node *node, int64_t all_nbytes)
 {
     struct search search = {0};
@@ -37,11 +43,15 @@ static struct search search_oldest(const struct worker_node *node, int64_t all_n
             continue;
         seen_nbytes += stored->content.nbytes;
         bool is_last = ++nseen >= SEEN_MAX;
-        if (search.best && (is_last || seen_nbytes > all_nbytes / 2))
+        if (search.best && is_last)
             break;
         if (!is_last && spare(node, &search, stored))
             continue;
-        if (!search.best || wkr_task_comes_after(node->core, stored->task, search.best->task))
+        bool is_old = seen_nbytes <= all_nbytes / 2;
+        if (search.best && !is_old && !are_few(node, seen_nbytes - search.spared_nbytes))
+            break;
+        if (!search.best ||
+            (is_old && wkr_task_comes_after(node->core, stored->task, search.best->task)))
             search.best = stored;
     }
     return search;
@@ -55,7 +65,5 @@ struct stored *worker_next_to_spill(const struct worker_node *node)
     struct search search = search_oldest(node, nbytes);
     if (node->stuck_since_ms || worker_lacks_room(node, node->spilling_nbytes))
         return search.best ? search.best : search.first_spared;
-    bool are_few =
-        (double)(nbytes - search.spared_nbytes) <= FEW_RESULTS * (double)node->options.memory_limit;
-    return search.first_spared && are_few ? NULL : search.best;
+    return search.first_spared && are_few(node, nbytes - search.spared_nbytes) ? NULL : search.best;
 }
