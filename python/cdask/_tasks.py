@@ -142,11 +142,16 @@ def _call_in(text):
     return _pickling.unpickled(binascii.a2b_base64(text))
 
 
+def _is_cancelled():
+    task = getattr(_here, "task", None)
+    return task is not None and _abi.dk_task_is_cancelled(task)
+
+
 def _for_worker(ticket, task):
     """The ticket with a limit that fits the memory of the task's worker."""
     worker = _dasks_worker()
     budget = worker.memory_manager.memory_limit if worker else _abi.dk_context_memory(_abi.dk_task_context(task)).budget
-    return ticket._replace(limit=_journal.limit_within(budget))
+    return ticket._replace(limit=_journal.limit_within(budget), is_cancelled=_is_cancelled)
 
 
 def _run_once(call, site, arguments, is_on_worker):

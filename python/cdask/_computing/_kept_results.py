@@ -36,6 +36,7 @@ class Ticket(NamedTuple):
     limit: int  # of the bytes that a process keeps
     folder: Path | None  # for forked workers, which end with the run
     awaited: frozenset[bytes]  # guesses that are likely wrong. Until a result confirms each, what exceeds the limit goes to files
+    is_cancelled: Callable[[], bool] | None = None  # on a cluster: whether the scheduler has given up the running task
 
 
 class Place(NamedTuple):
@@ -154,9 +155,10 @@ def offered_or_called(site: Any, inputs: Any, call: Callable[[], Any]) -> Any:
 
 
 def begin_call(held: Ticket) -> Store:
+    """A run with futures is never stopped as a whole. Its cancelled tasks must not make calls that a restart has not seen."""
     with _lock:
         store = store_of(held.journal)
-        if held.run in store.stopped:
+        if held.run in store.stopped or held.is_cancelled and held.is_cancelled():
             raise RuntimeError("the computation has restarted without this task")
         store.running += 1
         if store.nbytes > held.limit and held.awaited <= store.confirmed:

@@ -1,0 +1,45 @@
+"""A restart on a cluster is right even if a task is held up at the worst moment."""
+import threading
+
+import pandas as pd
+import pytest
+
+import cdask.dataframe as dd
+from cdask._computing import _kept_results
+from cdask.distributed import Client
+
+pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
+NUMBERS = pd.Series([2, 7])
+calls = []
+
+
+def halved(part):
+    calls.extend(part)
+    return part / 2 if part.max() > 5 else part
+
+
+def test_a_late_task_of_the_failed_run_makes_no_call(monkeypatch):
+    """It has begun before the failure, and gets to its call only once the restart is over."""
+    has_begun, is_restarted, has_ended = threading.Event(), threading.Event(), threading.Event()
+    once = _kept_results.once
+
+    def held_up(site, inputs, *rest):
+        if inputs.parts[0].max() > 5 or has_begun.is_set():
+            has_begun.wait()
+            return once(site, inputs, *rest)
+        has_begun.set()
+        is_restarted.wait()
+        try:
+            return once(site, inputs, *rest)
+        finally:
+            has_ended.set()
+
+    calls.clear()
+    monkeypatch.setattr(_kept_results, "once", held_up)
+    with Client(processes=False, n_workers=1, threads_per_worker=2, dashboard_address=None) as client:
+        try:
+            assert client.compute(dd.from_pandas(NUMBERS, 2).map_partitions(halved, meta=NUMBERS)).result().tolist() == [2, 3.5]
+        finally:
+            is_restarted.set()
+        has_ended.wait()
+    assert sorted(calls) == [2, 7]
