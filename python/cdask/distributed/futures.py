@@ -137,13 +137,16 @@ class Future(DaskDelayed):
             restart = self._restart
         except RuntimeError:
             return None
-        state = self._state()
-        if restart is None or state == "pending":
-            return state
-        if state == "error" and restart.applies_to(self) or self._restart not in (restart, None):
-            return "pending"
-        self._restart = None
-        return state
+        if restart is None:
+            return self._state()
+        with restart.replacing:
+            if self._restart is restart:
+                state = self._state()
+                if state == "pending" or state == "error" and restart.applies_to(self):
+                    return "pending"
+                self._restart = None
+                return state
+        return self.status
 
     def _become(self, other):
         """Stands for the task of another future from now on, unless it is no longer wanted."""

@@ -15,6 +15,7 @@ class Restart:
 
     def __init__(self, submit: Callable[[list[Any]], list[Any]], lazies: list[Any], futures: list[Any]) -> None:
         self.submit, self.journal, self.has_begun = submit, _replay.journal(), threading.Lock()
+        self.replacing = threading.RLock()  # so that the state and the exception of a future are those of one task
         self.lazies = weakref.WeakKeyDictionary(zip(futures, map(_replay.traced_copy, lazies), strict=True))
         for future in futures:
             future._restart = self
@@ -37,8 +38,9 @@ class Restart:
                     _compute.refuse_second_commit(misfit, [lazy])
                     failed |= {} if misfit.is_final else {future: misfit}
             made = _replay.resumed(self.submit, [lazies[one] for one in failed], list(failed.values()), self.journal)
-            for future, new in zip(failed, made, strict=False):
-                future._become(new)
+            with self.replacing:
+                for future, new in zip(failed, made, strict=False):
+                    future._become(new)
         except Exception as problem:  # such as that of an operation that refuses the new type
             for future in failed:
                 future._refusal = problem
