@@ -1,4 +1,5 @@
 """The Arrow stream computes a large partition chunk by chunk, and that shows in no row."""
+import gc
 import gzip
 import os
 from collections.abc import Callable, Iterator
@@ -90,6 +91,7 @@ def test_chunks_have_the_rows_of_compute(source: str, step: str, folder: Path) -
 
 
 def most_memory(rows: Any) -> int:
+    gc.collect()  # or what earlier tests have left could be freed meanwhile
     before = _context.memory().current
     return max(_context.memory().current for _ in reader_of(rows)) - before
 

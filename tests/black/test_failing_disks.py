@@ -31,7 +31,7 @@ def start_worker(cluster, folder, *options):
 
 def test_others_do_the_work(cluster, tmp_path):
     """Alone, the worker goes on until its memory is full. It works again once its disk does."""
-    bad = start_worker(cluster, tmp_path / "bad")
+    bad = start_worker(cluster, tmp_path / "bad", "--name", "bad")
     most = resource.getrlimit(resource.RLIMIT_FSIZE)[1]
     resource.prlimit(bad.popen.pid, resource.RLIMIT_FSIZE, (1000, most))
     with NativeClient(cluster.address) as client:
@@ -43,7 +43,11 @@ def test_others_do_the_work(cluster, tmp_path):
             client.wait(block)
         assert client.gather([client.submit("test.length", block) for block in blocks]) == list(sizes)
         resource.prlimit(bad.popen.pid, resource.RLIMIT_FSIZE, (most, most))
-        bad.wait_for(r"usage\. Resuming worker")
+    with Client(cluster.address) as client:
+        rows = dd.from_pandas(pd.DataFrame({"n": range(500_000)}), npartitions=1)
+        kept = [client.persist(rows + number, workers=["bad"]) for number in range(25)]  # more than its memory holds
+        wait(kept)
+        assert [one.n.min().compute() for one in kept] == list(range(25))
 
 
 DAMAGES = {"deleted": os.unlink, "cut": lambda path: os.truncate(path, 100),
