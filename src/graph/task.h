@@ -74,6 +74,7 @@ struct task_worker {
     const char *scheduler; /* the address of that */
     uint32_t nthreads;
     const struct shard_reader *shards; /* NULL: it cannot fetch any */
+    atomic_bool *calls_user;           /* set by a pass that calls a user's function; may be NULL */
 };
 
 struct dk_task {

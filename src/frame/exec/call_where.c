@@ -92,6 +92,8 @@ static dk_status run_function(struct masked *masked, const dk_task *task, dk_err
                          "some rows need the task function '%s', which this process lacks: start "
                          "workers from the program or the Python environment that has it",
                          name);
+    if (task->worker && task->worker->calls_user)
+        atomic_store(task->worker->calls_user, true);
     DK_TRY(own.function->call(&own, masked->args, 2, &masked->typed[1], err));
     masked->typed[2] = masked->args[0];
     return conform(&own, masked->typed, 3, &masked->conformed, err);

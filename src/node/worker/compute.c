@@ -66,6 +66,7 @@ struct run {
     int64_t nbytes;
     atomic_ullong thread;           /* 0: it has not begun */
     _Atomic(const char *) function; /* its name; NULL: it was not called yet */
+    atomic_bool calls_user;         /* as task_worker's */
     bool is_python;
     struct profile profile; /* of what a native function does */
     double start;
@@ -254,6 +255,7 @@ static dk_status call_function(struct run *run, struct payload_task *task, const
     const struct shard_reader shards = {fetch_shards, run};
     struct task_worker worker = worker_for_tasks(run->node);
     worker.shards = &shards;
+    worker.calls_user = &run->calls_user;
     dk_task running = {.context = run->node->options.context,
                        .function = task->function,
                        .cancel = &run->node->cancel,
@@ -699,6 +701,13 @@ struct wire_value worker_running(struct worker_node *node, struct wire_builder *
     return wire_end_map(&map);
 }
 
+static bool is_sampled(struct run *run)
+{
+    const char *function = atomic_load(&run->function);
+    return !function || strncmp(function, REGISTRY_FRAME, strlen(REGISTRY_FRAME)) != 0 ||
+           atomic_load(&run->calls_user);
+}
+
 size_t worker_list_running(struct worker_node *node, struct running *out, size_t max)
 {
     size_t count = 0;
@@ -710,7 +719,8 @@ size_t worker_list_running(struct worker_node *node, struct running *out, size_t
             out[count++] = (struct running){.key = wkr_task_key(node->core, run->task),
                                             .thread = thread,
                                             .function = atomic_load(&run->function),
-                                            .seconds = now - run->submitted};
+                                            .seconds = now - run->submitted,
+                                            .is_sampled = is_sampled(run)};
     }
     return count;
 }

@@ -209,6 +209,7 @@ struct running {
     uint64_t thread;
     const char *function; /* NULL: it was not called yet */
     double seconds;       /* since it was given to the threads */
+    bool is_sampled;      /* false: it reports itself where its time goes */
 };
 size_t worker_list_running(struct worker_node *node, struct running *out, size_t max);
 /* {key: seconds} of tasks that run. */

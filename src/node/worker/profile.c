@@ -245,12 +245,23 @@ static bool begin_look(struct profiler *profiler, struct request *request)
     return false;
 }
 
+static bool needs_look(const struct running *running, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (running[i].is_sampled)
+            return true;
+    return false;
+}
+
 static void on_timer(uv_timer_t *timer)
 {
-    struct running first;
+    struct running running[NWATCHED_MAX];
     struct profiler *profiler = timer->data;
-    if (!worker_list_running(profiler->node, &first, 1))
+    size_t count = worker_list_running(profiler->node, running, NWATCHED_MAX);
+    if (!count)
         uv_timer_stop(timer);
+    else if (!profiler->is_looking && !needs_look(running, count))
+        profiler->looked_ms = uv_now(profiler->node->loop);
     else if (!profiler->is_looking)
         profiler->is_looking = begin_look(profiler, NULL);
 }
