@@ -6,6 +6,7 @@
 #include "base/hash.h"
 #include "core/keys.h"
 #include "node/worker/parts.h"
+#include "platform/usage.h"
 
 /* Of the memory limit, for all that there is and all that is claimed. */
 #define ROOM 0.90
@@ -122,7 +123,9 @@ void worker_grant_claims(struct worker_node *node)
     struct claim *first = first_waiting(node);
     if (!first)
         return;
-    node->process_nbytes = worker_process_nbytes(node);
+    /* The peak is much cheaper to find out, and most tasks of a new query are of a new kind. */
+    if ((double)usage_peak_rss_nbytes() > LITTLE * (double)node->options.memory_limit)
+        node->process_nbytes = worker_process_nbytes(node);
     for (; first && !must_wait(node, first); first = first_waiting(node))
         grant(node, first);
 }
