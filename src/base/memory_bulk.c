@@ -13,10 +13,12 @@
 #define HUGE_PAGE    ((size_t)2 << 20)
 #define USUAL_PAGE   ((size_t)4 << 10)
 
-/* The first region has usual pages: who needs little memory gets no more. */
 #define FIRST_REGION_NBYTES ((size_t)8 << 20)
 #define REGION_NBYTES       ((size_t)32 << 20)
 #define REGION_NBYTES_MAX   ((size_t)1 << 30)
+/* Behind a region's huge pages, for its last head, which would keep a whole one for ever. It is a
+ * multiple of the usual page on all systems. */
+#define TAIL_NBYTES ((size_t)64 << 10)
 
 #define MOST_UNUSED ((size_t)2 << 30)
 /* Between computations, so many bytes are kept beyond those that the last one left. Buffers of
@@ -195,9 +197,10 @@ static struct bulk_block *put_back(struct memory_bulk *bulk, struct bulk_block *
 
 /* ---- regions ---- */
 
-/* NULL when there is none. */
+/* With a tail; NULL when there is none. */
 static char *map_aligned(size_t nbytes)
 {
+    nbytes += TAIL_NBYTES;
     char *base = mmap(NULL, nbytes + HUGE_PAGE, PROT_READ | PROT_WRITE,
                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (base == MAP_FAILED)
@@ -240,7 +243,7 @@ static void get_page(char *at, const char *end)
 /* A free block that is in no bin, with room for `wanted`. */
 static struct bulk_block *add_region(struct memory_bulk *bulk, size_t wanted)
 {
-    size_t least = round_up(wanted + 2 * HEAD_NBYTES, HUGE_PAGE);
+    size_t least = round_up(wanted + HEAD_NBYTES, HUGE_PAGE);
     size_t nbytes = choose_region_nbytes(bulk);
     bool is_first = nbytes == FIRST_REGION_NBYTES && least <= nbytes;
     char *base = least <= nbytes ? map_aligned(nbytes) : NULL;
@@ -250,15 +253,18 @@ static struct bulk_block *add_region(struct memory_bulk *bulk, size_t wanted)
     }
     if (!base)
         return NULL;
-    pages_prefer_huge(base, nbytes, !is_first); /* systems differ in their default */
-    if (!is_first)
+    pages_prefer_huge(base, nbytes, true);
+    pages_prefer_huge(base + nbytes, TAIL_NBYTES, false); /* systems differ in their default */
+    if (is_first)                                         /* who needs little memory gets no more */
+        pages_prefer_huge(base, HUGE_PAGE, false);
+    else
         get_page(base, base + nbytes);
     struct bulk_region *region = (struct bulk_region *)(void *)base;
-    *region = (struct bulk_region){bulk->regions, nbytes};
+    *region = (struct bulk_region){bulk->regions, nbytes + TAIL_NBYTES};
     bulk->regions = region;
     bulk->mapped += nbytes;
     struct bulk_block *block = (struct bulk_block *)(void *)(base + HEAD_NBYTES);
-    *block = (struct bulk_block){.nbytes = nbytes - 2 * HEAD_NBYTES};
+    *block = (struct bulk_block){.nbytes = nbytes - HEAD_NBYTES};
     *after(block) = (struct bulk_block){.before = block->nbytes};
     return block;
 }

@@ -172,6 +172,22 @@ static void test_results_are_freed_between_computations(void **state)
     bulk_deinit(&bulk);
 }
 
+/* Proves that the end of a region goes back to the system, so only its first huge page stays. */
+static void test_end_of_region_is_given_back(void **state)
+{
+    (void)state;
+    struct memory_bulk bulk;
+    bulk_init(&bulk);
+    struct held held = {bulk_alloc(&bulk, 8 * MIB - 1000), 8 * MIB - 1000, 0};
+    assert_non_null(held.ptr);
+    fill(&held, 1);
+    bulk_free(&bulk, held.ptr);
+    assert_true(bulk_give_back(&bulk));
+    assert_true(atomic_load(&bulk.unused) <= (long long)(2 * MIB));
+    assert_int_equal(held.ptr[held.nbytes - 1], 0);
+    bulk_deinit(&bulk);
+}
+
 /* Proves that a request no machine can meet fails. */
 static void test_absurd_request(void **state)
 {
@@ -216,6 +232,7 @@ int main(void)
         cmocka_unit_test(test_freed_blocks_are_used_again),
         cmocka_unit_test(test_what_is_kept_has_a_limit),
         cmocka_unit_test(test_results_are_freed_between_computations),
+        cmocka_unit_test(test_end_of_region_is_given_back),
         cmocka_unit_test(test_absurd_request),
         cmocka_unit_test(test_prepared),
     };
