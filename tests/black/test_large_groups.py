@@ -169,3 +169,12 @@ def test_counts_of_rows(client: Client, rows: dd.DataFrame, tmp_path: pathlib.Pa
         pairs.value_counts(split_out=8, **options).reset_index().to_parquet(tmp_path, compute_kwargs={"scheduler": client})
     assert_same(got.reset_index(), wanted.reset_index())
     assert_same(dd.read_parquet(tmp_path).compute(scheduler="threads").reset_index(drop=True), wanted.reset_index())
+
+
+def test_last_round_of_buckets_uses_all_threads(client: Client, rows: dd.DataFrame) -> None:
+    query = rows.groupby("id").x.agg(["sum", "min", "max", "count"])
+    with get_task_stream(client) as stream:
+        assert_same(query.compute(scheduler=client), query.compute(scheduler="threads"))
+    nbuckets = len({task["key"] for task in stream.data if "hash-aggregate-finish" in str(task["key"])})
+    nthreads = sum(client.nthreads().values())
+    assert nbuckets > nthreads and nbuckets % nthreads == 0

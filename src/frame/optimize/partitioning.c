@@ -55,6 +55,8 @@ static int32_t count_parallel_tasks(struct dag *dag, double nbytes, int32_t ninp
     if (!(nbytes > 2 * PARALLEL_NBYTES) || !target_shape(dag->target)->serves_shards)
         return count;
     double nthreads = fmin(target_shape(dag->target)->nthreads, TASKS_MAX);
+    if (nthreads > 0 && count > nthreads) /* a last round takes as long with idle threads */
+        return (int32_t)fmin(ceil(count / nthreads) * nthreads, TASKS_MAX);
     return (int32_t)fmax(count, fmin(nthreads, nbytes / PARALLEL_NBYTES));
 }
 
