@@ -143,12 +143,21 @@ def parquet_files(folder: Any) -> list[str]:
     return list(map(str, Path(folder).rglob("*.parquet")))
 
 
+def remedy_for(folder: Any, files: list[str]) -> str:
+    """How to remove older files. Other Hive folders may have rows that the user means to keep."""
+    if {os.path.abspath(one) for one in set(map(os.path.dirname, files))} <= {os.path.abspath(folder)}:
+        return "Pass overwrite=True to replace the folder"
+    return ("Remove only the files that are no longer wanted: overwrite=True would delete all subfolders, including those that "
+            "get no new rows")
+
+
 def warn_of_further_files(folder: Any, npartitions: int) -> None:
     """For a write that runs later, perhaps where nobody sees a warning. Old pieces go with their partition."""
     names = {f"part.{i}.parquet" for i in range(npartitions)}
-    if further := [path for path in parquet_files(folder) if re.sub(r"\.piece-\d+", "", os.path.basename(path)) not in names]:
+    files = parquet_files(folder)
+    if further := [path for path in files if re.sub(r"\.piece-\d+", "", os.path.basename(path)) not in names]:
         advise(f"to_parquet: files such as {min(further)} may stay beside what is written: a read of the whole folder then gets "
-               "those rows, too. Pass overwrite=True to replace the folder")
+               f"those rows, too. {remedy_for(folder, files)}")
 
 
 class ParquetWriting(Collection):
@@ -275,7 +284,8 @@ class ParquetWriting(Collection):
             return written
         paths = written.compute(**(compute_kwargs or {})).path
         if not append and not overwrite:
-            tell_of_older(list(paths), parquet_files(folder), "to_parquet", "Pass overwrite=True to replace the folder")
+            files = parquet_files(folder)
+            tell_of_older(list(paths), files, "to_parquet", remedy_for(folder, files))
         return None
 
 
