@@ -9,6 +9,7 @@ import pandas as pd
 from ..._conversion import _carried, _labels
 from .._calls._same_rows import columns_of
 from .._operations._logical_methods import lacks_kernels
+from .._operations._quantiles import describable, example_summary
 from ._group_columns import aggregated_by_pandas
 from ._group_labels import as_visited
 from ._group_recipes import Composed, Recipe, is_number, recipe_of
@@ -51,11 +52,11 @@ def described(groups: Any, percentiles: Any, include: Any, exclude: Any) -> Any:
     """Errors: ValueError."""
     groups = as_visited(groups._for_functions())
     own = groups._own()
-    columns: list[Any] = columns_of(own)
+    columns: list[Any] = list(map(describable, columns_of(own)))
     example = own._example()
     if own.ndim == 2:
         example = example.set_axis(range(len(columns)), axis=1)
-    layout = example.describe(percentiles, include, exclude)
+    layout = example_summary(example, percentiles, include, exclude)
     parts = [(column, label) for column in (columns if own.ndim == 1 else [columns[i] for i in layout.columns])
              for label in layout.index]
     recipes = [statistic(groups, column, label, percentiles) for column, label in parts]

@@ -6,9 +6,10 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 import pandas as pd
+import pyarrow as pa
 
 from ... import _abi
-from ..._conversion import _carried
+from ..._conversion import _carried, _logical
 from .._calls._arguments import name_list
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._kinds import new_row, new_scalar
@@ -98,19 +99,37 @@ def filled(row: pd.DataFrame, layout: Any, places: list[list[int]]) -> Any:
     return pd.concat(columns, axis=1).set_axis(layout.columns, axis=1) if layout.ndim == 2 else columns[0].rename(layout.name)
 
 
+def describable(column: Any) -> Any:
+    """Arrow-backed decimals as floats, because their type holds neither a count nor a standard deviation."""
+    is_decimal = isinstance(column.dtype, pd.ArrowDtype) and _logical.is_decimal(column.dtype)
+    return column.astype("float64") if is_decimal else column
+
+
+def example_summary(example: Any, percentiles: Any, include: Any = None, exclude: Any = None) -> Any:
+    """pandas' describe(), which by itself fails if it selects Arrow-backed decimals. Column labels must be unique."""
+    if example.ndim == 1:
+        return describable(example).describe(percentiles)
+    try:
+        return example.describe(percentiles, include, exclude)
+    except pa.ArrowTypeError:  # without arguments, pandas selects decimals only if it selects all columns
+        if exclude is not None or include is not None and not (isinstance(include, str) and include == "all"):
+            example = example.select_dtypes(include, exclude)
+        return pd.DataFrame({name: describable(column) for name, column in example.items()}).describe(percentiles, "all")
+
+
 def summary_layout(rows: Any, percentiles: Any, options: dict[str, Any]) -> tuple[Any, list[Any]]:
     """pandas' summary of made-up values, and the columns that it describes. One column stands for all of its dtype."""
     example = rows._example()
     if example.ndim == 1:
-        return example.describe(percentiles, **options), [rows]
+        return example_summary(example, percentiles), [describable(rows)]
     names, types = rows._names(), rows._types()
     firsts: dict[int, int] = {}
     models = [i if _carried.is_objects(dtype) else firsts.setdefault(id(dtype), i) for i, dtype in enumerate(types)]
     distinct = sorted(set(models))
-    summary = example.iloc[:, distinct].set_axis(distinct, axis=1).describe(percentiles, **options)
+    summary = example_summary(example.iloc[:, distinct].set_axis(distinct, axis=1), percentiles, **options)
     chosen = [i for i, model in enumerate(models) if model in summary.columns]
     labels = example.columns if len(chosen) == len(names) else example.columns.take(chosen)
-    return summary[[models[i] for i in chosen]].set_axis(labels, axis=1), [rows[names[i]] for i in chosen]
+    return summary[[models[i] for i in chosen]].set_axis(labels, axis=1), [describable(rows[names[i]]) for i in chosen]
 
 
 def described_numbers(columns: list[Any], layout: Any, parts: dict[str, float]) -> Any:
