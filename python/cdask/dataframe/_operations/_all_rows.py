@@ -29,6 +29,7 @@ from .._types._integers import exact_members, has_long_integers, is_missing_inte
 from ._by_column import by_column
 from ._object_keys import as_objects
 from ._query import queried
+from ._replacements import replacing_stored_values
 
 ONE_FOR_EACH_ROW = {"where": ("cond", "other"), "mask": ("cond", "other"), "clip": ("lower", "upper"), "repeat": ("repeats",)}
 
@@ -151,7 +152,7 @@ def with_none(rows: Any, *args: Any, **kwargs: Any) -> Any:
 
 INSTEAD: dict[str, Callable] = {"isin": among_stored_values(among_arrow_values(among_integers)), "Series.map": looked_up,
                                 "where": chosen_by("where"), "mask": chosen_by("mask"), "Series.apply": applied,
-                                "DataFrame.apply": by_column, "replace": with_none,
+                                "DataFrame.apply": by_column, "replace": replacing_stored_values(with_none),
                                 "combine": functools.partial(combined, "combine"),
                                 "combine_first": functools.partial(combined, "combine_first"), "dropna": without_missing,
                                 "DataFrame.query": queried, "DataFrame.eval": functools.partial(queried, method="eval")}

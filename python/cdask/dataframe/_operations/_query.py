@@ -11,18 +11,23 @@ import pandas as pd
 from ..._binding._lifetime import Lazy
 from .._expression._collections import Collection
 from .._functions._methods import TEXTS
+from ._query_constants import with_stored_constants
 
 AT = "_at_"  # begins the names that a condition has with an @
 BY_ROW = "abs between fillna isin isna isnull notna notnull round"  # methods of columns; isin() with a list
 SPELLINGS = [("`[^`]*`", "_quoted"), (r"@(?=\w)", AT), (r"&", " and "), (r"\|", " or ")]  # of pandas, in those of Python
 
 
-def queried(rows: Any, expr: str, *, method: str = "query", **kwargs: Any) -> None:
+def queried(rows: Any, expr: str, *, method: str = "query", **kwargs: Any) -> Any:
     """Checks the expression of query() or eval(), whose @names are in `local_dict` by now (../_recording.py).
+    Returns the result if constants had to be converted, else None.
     Errors: NotImplementedError, it needs rows of other partitions."""
-    if not Condition(kwargs.get("local_dict") or {}).is_by_row(expr):
+    variables = kwargs.pop("local_dict", None) or {}
+    if not Condition(variables).is_by_row(expr):
         raise NotImplementedError(f"{method}() can only work row by row here, and {expr!r} needs all rows: use df[...] with lazy "
                                   "columns, such as df[df.a.isin(df.b)] and df[df.a > df.a.mean()], or compute() first")
+    converted = with_stored_constants(rows, expr, variables)
+    return None if converted is None else getattr(rows, method)(converted[0], local_dict=converted[1], **kwargs)
 
 
 class Condition:

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Callable
 from typing import Any
 
 import numpy as np
@@ -10,6 +11,7 @@ import pandas as pd
 from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import operand
 from .._calls._native import made_of, signature
+from .._calls._stored_values import class_stored_as, stored_members, stored_value
 from .._functions._rowwise import or_of_real_rows
 from .._support._exact_results import EXACT_IN_FLOAT
 
@@ -25,7 +27,7 @@ def replaced(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         old, new = given["to_replace"], given.get("value", NOT_GIVEN)
         if given.get("regex", False) is not False or type(rows).__name__ == "Index":
             return None
-        pairs = pairs_by_column(rows._names(), old, new) if is_frame else {rows.name: pairs_of(old, new)}
+        pairs = pairs_by_column(rows._names(), old, new, native_pairs) if is_frame else {rows.name: native_pairs(old, new)}
         if not is_frame:
             return replaced_in(rows, pairs[rows.name])
         return rows._assigned({name: replaced_in(rows[name], pairs[name]) for name in rows._names() if name in pairs})
@@ -33,9 +35,50 @@ def replaced(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         return None
 
 
+def replacing_stored_values(otherwise: Callable) -> Callable:
+    """replace(), where times of day match durations and UUIDs match strings."""
+    def replace(rows: Any, *args: Any, **kwargs: Any) -> Any:
+        pairs = stored_pairs(rows, args, kwargs) if any(map(class_stored_as, rows._types())) else {}
+        if not pairs:
+            return otherwise(rows, *args, **kwargs)
+        lists = {name: ([old for old, _ in own], [new for _, new in own]) for name, own in pairs.items()}
+        if rows.ndim == 1:
+            return rows.replace(*lists[rows.name])
+        made = {name: rows[name].replace(*own) for name, own in lists.items()}
+        if others := [name for name in rows._names() if name not in made]:
+            rest = rows[others].replace(*args, **kwargs)
+            made |= {name: rest[name] for name in others}
+        return rows._assigned(made)
+    return replace
+
+
+def stored_pairs(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[Any, Pairs]:
+    """The converted pairs of the columns in which replace() looks for such values."""
+    names = rows._names() if rows.ndim == 2 else [rows.name]
+    try:
+        given = signature(pd.Series.replace).bind(rows, *args, **kwargs).arguments
+        old, new = as_builtin(given["to_replace"]), as_builtin(given.get("value", NOT_GIVEN))
+        pairs = pairs_by_column(names, old, new, any_pairs) if rows.ndim == 2 else {rows.name: any_pairs(old, new)}
+    except (TypeError, ValueError, KeyError):  # pandas says what is wrong
+        return {}
+    if given.get("regex", False) is not False:
+        return {}
+    return {name: [(stored_value(old, of), stored_value(new, of)) for old, new in pairs[name]]
+            for name, of in zip(names, rows._types())
+            if name in pairs and class_stored_as(of) and stored_members([old for old, _ in pairs[name]], of) is not None
+            and not any(new is NOT_GIVEN or pd.api.types.is_list_like(new) for _, new in pairs[name])}
+
+
 # ---- the forms of the arguments ----
 
-def pairs_by_column(names: list[Any], old: Any, new: Any) -> dict[Any, Pairs]:
+def as_builtin(given: Any) -> Any:
+    """The dict or list that pandas takes an argument for."""
+    if isinstance(given, pd.Series):
+        return given.to_dict()
+    return list(given) if isinstance(given, (set, frozenset, np.ndarray, pd.Index, pd.api.extensions.ExtensionArray)) else given
+
+
+def pairs_by_column(names: list[Any], old: Any, new: Any, pairs_of: Callable[[Any, Any], Pairs]) -> dict[Any, Pairs]:
     """Errors: TypeError, ValueError: these arguments need pandas."""
     if len(set(names)) != len(names):
         raise TypeError("columns share a name")
@@ -50,7 +93,7 @@ def pairs_by_column(names: list[Any], old: Any, new: Any) -> dict[Any, Pairs]:
     return dict.fromkeys(names, pairs_of(old, new))
 
 
-def pairs_of(old: Any, new: Any) -> Pairs:
+def any_pairs(old: Any, new: Any) -> Pairs:
     """Errors: TypeError, ValueError: these arguments need pandas."""
     if isinstance(old, dict) and new is NOT_GIVEN:
         pairs = list(old.items())
@@ -60,6 +103,12 @@ def pairs_of(old: Any, new: Any) -> Pairs:
         raise TypeError("pandas takes None for no argument")
     else:
         pairs = [(old, new)]
+    return pairs
+
+
+def native_pairs(old: Any, new: Any) -> Pairs:
+    """Errors: TypeError, ValueError: these arguments need pandas."""
+    pairs = any_pairs(old, new)
     if not all(is_string(value) or is_number(value) or is_missing(value) for pair in pairs for value in pair):
         raise TypeError("no strings or numbers")
     return pairs
