@@ -25,6 +25,7 @@ from .._calls._hive_keys import beside_values
 from .._calls._lookup_tables import mapped_by_table
 from .._calls._native import call, signature
 from .._calls._same_rows import have_other_rows, is_matched_by_position, share_partitions
+from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
 from .._functions._dispatch import attempt, dispatch
 from .._functions._gather import whole
@@ -153,6 +154,8 @@ def row_method(follows: str, name: str) -> Callable:
             rows = as_numbers(rows)
         if name in ("map", "replace") and not accessor and args:
             rows = beside_values(rows, keys_of(args[0]))
+        if name == "map" and not accessor and args and rows.ndim == 1:
+            args = (stored_keys(args[0], rows.dtype), *args[1:])
         made = None if accessor else instead(f"{follows}.{name}", rows, args, kwargs)
         if made is None and name == "map" and is_series(rows) and not keeps_categories(rows, args):
             made = mapped_by_table(rows, None if meta is None else as_described(meta, rows.name), *args, **kwargs)
