@@ -25,7 +25,8 @@ SITE = ROOT / "build/docs"
 SOURCE = SITE / "source"
 LINK = re.compile(r"\[([^\]]*)\]\(([^)#:]+)(?:#[^)]*)?\)")
 SETTINGS = {
-    "project": "cdask", "release": cdask.__version__, "html_title": f"cdask {cdask.__version__.partition('+')[0]}", "html_theme": "furo",
+    "project": "cdask", "release": cdask.__version__,
+    "html_title": f"cdask {cdask.__version__.partition('+')[0]}", "html_theme": "furo",
     "extensions": ["myst_parser"], "myst_heading_anchors": 3, "default_role": "code", "highlight_language": "none",
     "add_module_names": False, "toc_object_entries_show_parents": "hide", "c_maximum_signature_line_length": 90,
     "smartquotes": False, "html_show_copyright": False, "html_copy_source": False, "html_static_path": ["_static"],

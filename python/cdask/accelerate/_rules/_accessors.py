@@ -31,8 +31,8 @@ def part_of_split(translator: Translator, node: Any) -> Native:
     def part(strings: Any, position: int) -> Any:
         return getattr(strings.str, node.frame.attr)(**node.frame.kwargs).str[position]
 
-    rows, [position] = translator.rows(node.frame.frame, "s"), (*node.args, *node.kwargs.values())
-    separator = node.frame.kwargs["pat"]
+    rows, separator = translator.rows(node.frame.frame, "s"), node.frame.kwargs["pat"]
+    position = node.args[0] if node.args else node.kwargs["i"]
     need(type(position) is int and (separator is None or isinstance(separator, str)), "an argument is no plain value")
     lazy = part(rows.lazy.astype(STRINGS), position)
     need(not translator.occurs(lazy.isna()), "a string is missing, or has too few parts")  # pandas marks these in several ways
