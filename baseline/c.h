@@ -994,8 +994,6 @@ typedef struct dk_variable {
 } dk_variable;
 dk_frame dk_query(dk_frame frame, const char *condition, const dk_variable *variables, size_t nvariables);
 dk_frame dk_eval(dk_frame frame, const char *expression, const dk_variable *variables, size_t nvariables);
-dk_frame dk_with_object_strings(dk_frame series, bool are_objects);
-bool dk_has_object_strings(dk_frame series);
 const char *dk_build_id(void);
 const char *dk_python_entry(void);
 typedef struct dk_external_scheduler {

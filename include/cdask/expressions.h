@@ -67,13 +67,6 @@ DK_API dk_frame dk_query(dk_frame frame, const char *condition, const dk_variabl
 DK_API dk_frame dk_eval(dk_frame frame, const char *expression, const dk_variable *variables,
                         size_t nvariables);
 
-/* Returns a series of DK_TEXT with or without the mark that its dtype in pandas is `object`, and
- * any other frame unchanged. Operations that move or compute strings pass the mark on. It changes
- * no result in C; in Python, predicates of such strings are missing for a missing string. */
-DK_API dk_frame dk_with_object_strings(dk_frame series, bool are_objects);
-/* Whether it is a series with that mark. */
-DK_API bool dk_has_object_strings(dk_frame series);
-
 #ifdef __cplusplus
 }
 #endif

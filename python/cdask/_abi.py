@@ -1049,8 +1049,6 @@ functions(
     dk_string=(dk_frame, context_p, c_char_p, c_size_t),
     dk_query=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
     dk_eval=(dk_frame, dk_frame, c_char_p, POINTER(dk_variable), c_size_t),
-    dk_with_object_strings=(dk_frame, dk_frame, c_bool),
-    dk_has_object_strings=(c_bool, dk_frame),
 )
 
 # external.h

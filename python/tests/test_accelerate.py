@@ -125,7 +125,7 @@ def test_a_part_of_a_split(folder, column, separator, position, route):
     df; df.s.value_counts(); df.groupby("s").y.sum().reset_index(); df.groupby(["k", "s"]).y.mean(); df.groupby("s").k.nunique()
     df.groupby("s").y.median(); df.groupby("s").agg({"y": "max"}); df.groupby("k").s.max(); df.groupby("k").s.first()
     df.s.drop_duplicates(); df.set_index("s", sort=False); df.set_index("s", sort=False).reset_index()
-    df.s.astype(int); df.s.astype(str); df[df.s == "01"]
+    df.s.unique(split_out=1); df.s.astype(int); df.s.astype(str); df[df.s == "01"]
     df.s.where(df.flag); df.s.shift(); df.s.replace("01", "x"); df.s.fillna("x"); df.s.to_frame(); df.s.max()
     df.s.map({"01": "x"}, meta=("s", "object")); df.s.apply(lambda s: s + "x", meta=("s", "object")); df.s.isin(["01"])
     dd.concat([df, df]); df.merge(df.groupby("s").y.max().reset_index(), on="s"); df.sort_values(["s", "id"])

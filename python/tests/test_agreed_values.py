@@ -5,12 +5,9 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 import pytest
-from native_plans import natively
 
 import cdask.dataframe as dd
 
-STRINGS = pd.DataFrame({"s": pd.Series(["ab", None, "B", np.nan, "a1"], dtype=object), "t": ["a", "b", None, "a", None],
-                        "k": [4, 3, 2, 1, 0]})
 DAYS = pd.date_range("2024-01-01", periods=5)
 
 
@@ -20,31 +17,6 @@ def lazy(data, npartitions=2):
 
 def cells(column):
     return [None if pd.isna(value) else value for value in column]
-
-
-@pytest.mark.parametrize("call", ["contains('a')", "contains('a', na=True)", "startswith(('a', 'c'))", "endswith('b', na=False)",
-                                  "match('a.')", "fullmatch('b', case=False)", "isalpha()", "isupper()", "len()"])
-def test_predicates_of_object_strings(call):
-    for column in (STRINGS.s, STRINGS.s[[1, 3]], STRINGS.t):
-        found, expected = (eval(f"s.str.{call}", {"s": one}) for one in (lazy(column), column))
-        assert cells(found.compute()) == cells(expected)
-
-
-@pytest.mark.parametrize("strings", [
-    "df[df.k > 0].s", "df.sort_values('k').s", "df[['k']].merge(df, on='k').s", "lib.concat([df, df]).s", "df.s.str.lower()",
-    "df.s.str.normalize('NFC')", "df.s.shift()", "df.groupby('k').s.first()", "df.set_index('k').sort_index().s",
-    "df.t.astype(object)", "df.astype(object).t", "df.s.astype(str)", "df.astype(str).s", "df.reset_index().s"])
-def test_strings_stay_objects_until_a_cast(strings):
-    found, expected = (eval(strings, {"lib": lib, "df": df}).str.contains("b")
-                       for lib, df in ((dd, lazy(STRINGS)), (pd, STRINGS)))
-    assert cells(found.compute()) == cells(expected)
-
-
-def test_object_strings_are_native_and_persist():
-    for df in (lazy(STRINGS), lazy(STRINGS).persist()):
-        mask = natively(lambda df=df: df.s.str.contains("a"))
-        assert cells(mask.compute()) == [True, None, False, None, True]
-        assert df[mask].k.compute().tolist() == [4, 0]
 
 
 def test_a_scalar_between_a_column_and_its_cumulative_sum():

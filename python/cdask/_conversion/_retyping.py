@@ -10,7 +10,6 @@ import pandas as pd
 from .. import _abi
 from .._binding._errors import call
 from .._binding._lifetime import Lazy
-from .._support._pandas_versions import ARE_STRINGS_OBJECTS
 from . import _arrow, _axes, _logical
 from ._dtypes import DATE, has_mark, has_real_categories, is_arrow_date, is_arrow_time, is_date_type, kind_of
 from ._type_info import info
@@ -32,13 +31,6 @@ def cast(column: Any, kind: int) -> Any:
 def marked(column: Any) -> Any:
     """A lazy column with the mark that its type can have, if any."""
     return cast(column, info(column._kinds()[0]).marked)
-
-
-def with_object_strings(column: Any, are_objects: bool = True) -> Any:
-    """A lazy string column that has the dtype `object` in pandas 3, or `str`. Any other lazy object stays as it is."""
-    if ARE_STRINGS_OBJECTS or _abi.dk_has_object_strings(column._frame) == are_objects:
-        return column
-    return column._like(_abi.dk_with_object_strings(column._frame, are_objects))
 
 
 def as_dates(column: Any, is_wide: bool = False) -> Any:

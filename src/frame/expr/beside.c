@@ -36,8 +36,7 @@ const struct col *beside_column(struct expressions *expressions, const struct ro
             .kind = COL_SCALAR, .type = column->type, .rows = rows, .a = column->a};
         return col_intern(expressions, &scalar);
     }
-    if (column->kind == COL_CARRIED && column->type == column->a->type &&
-        column->string_cast == STRING_CAST_NONE) /* else it has a mark */
+    if (column->kind == COL_CARRIED && column->type == column->a->type) /* else it has a mark */
         return beside_column(expressions, rows, column->a);
     struct col wanted = {.kind = COL_CARRIED, .type = column->type, .rows = rows, .a = column};
     return col_intern(expressions, &wanted);

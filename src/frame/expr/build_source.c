@@ -53,7 +53,6 @@ static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, bool
         if (rows->kind == ROWS_SOURCE) {
             const struct col *persisted = like ? like->columns[i] : NULL;
             nulls_of_source(&wanted, persisted);
-            wanted.has_object_strings = persisted && persisted->has_object_strings;
             if (integer_key_of_source(dk->memory, &wanted, persisted) != DK_OK)
                 break;
         }

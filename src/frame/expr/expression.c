@@ -8,7 +8,6 @@
 #include "frame/expr/effects.h"
 #include "frame/expr/integer_keys.h"
 #include "frame/expr/nulls.h"
-#include "frame/expr/object_strings.h"
 #include "frame/expr/origins.h"
 #include "frame/ops/join/join.h"
 #include "frame/expr/types.h"
@@ -273,15 +272,13 @@ static struct token col_token(const struct col *col)
 {
     struct {
         struct token rows, a, call, literal;
-        int32_t kind, string_cast;
-        int64_t type, number;
+        int64_t kind, type, number;
     } parts = {
         .rows = col->rows ? col->rows->node.token : token_none(),
         .a = col->a ? col->a->node.token : token_none(),
         .call = col->ninputs ? call_token(col) : token_none(),
         .literal = col->literal ? literal_token(col->literal) : token_none(),
-        .kind = (int32_t)col->kind,
-        .string_cast = (int32_t)col->string_cast,
+        .kind = col->kind,
         .type = type_family(col->type),
         .number = col->number,
     };
@@ -322,7 +319,6 @@ static struct node *copy_col(struct memory *memory, const struct node *wanted)
     if (col->kind != COL_SOURCE || (col->rows && col->rows->kind != ROWS_SOURCE)) {
         nulls_derive(col);
         col->integer_key = integer_key_derive(col);
-        col->has_object_strings = object_strings_derive(col);
     }
     return &col->node;
 }

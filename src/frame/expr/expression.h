@@ -81,9 +81,6 @@ enum integer_key {
     INTEGER_KEY_AS_READ
 };
 
-/* The dtype of pandas that a string column has been cast to (object_strings.h). */
-enum string_cast { STRING_CAST_NONE, STRING_CAST_OBJECT, STRING_CAST_STR };
-
 struct rowset {
     struct node node;
     enum rowset_kind kind;
@@ -146,11 +143,9 @@ struct col {
     const struct col *a;
     struct column *literal; /* of one row; a list has more */
     const char *text;       /* as the user wrote it: column name, frequency, literal */
-    enum string_cast string_cast;
     /* col_intern() derives these from the inputs. The column of a ROWS_SOURCE brings its own. */
     enum nulls nulls;
     enum integer_key integer_key;
-    bool has_object_strings;
     double bound; /* of the absolute values of integers; infinite: not known */
 };
 

@@ -279,10 +279,6 @@ static dk_status asking(dk_context *dk, struct trial *trial)
     assert_int_equal(dk_frame_index_type(df), DK_TIMESTAMP);
     assert_false(dk_frame_has_row_numbers(df));
     assert_false(dk_frame_has_effects(df));
-    dk_frame strings = dk_astype(dk_col(df, "count"), DK_TEXT);
-    dk_frame objects = dk_with_object_strings(strings, true);
-    DK_TRY(built(objects));
-    assert_true(dk_has_object_strings(objects) && !dk_has_object_strings(strings));
     assert_true(dk_frames_have_same_rows(df, df) && dk_frames_share_partitions(df, df));
     assert_int_equal(dk_frame_column_dtype(df, 2), DK_INT64);
     assert_int_equal(dk_frame_column_nulls(df, 99), DK_NULLS_UNKNOWN);

@@ -87,6 +87,7 @@ def distinct(translator: Translator, node: Any) -> Native:
     check_name(node.frame, rows)
     check_keys(rows, keys := listed(options["subset"]) if "subset" in options else rows.lazy._names())
     need_order(rows)
+    need(class_of(node) != "_reductions.Unique" or rows.meta.dtype != object or IS_PANDAS_2, "a column of Python objects")
     lazy = rows.lazy.drop_duplicates(**options)
     made = in_dasks_order(translator, node, lazy, lambda: columns_of(lazy[keys] if lazy.ndim == 2 else lazy),
                           index=rows.with_rows(lazy).index, order=rows.order)

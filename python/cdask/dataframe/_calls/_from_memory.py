@@ -9,10 +9,9 @@ from ..._binding._lifetime import Lazy
 from ..._conversion._dtypes import lists_categories
 from ..._conversion._inference import type_of, unclear_columns
 from ..._conversion._pandas_schema import PandasSchema
-from ..._conversion._retyping import with_columns, with_object_strings, with_types
+from ..._conversion._retyping import with_types
 from ..._conversion._sparse import dense
 from ..._conversion._uuids import with_uuids
-from ..._support._pandas_versions import ARE_STRINGS_OBJECTS
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
 
 KEPT_AS_OBJECTS = ("integer", "integer-na", "floating", "mixed-integer-float", "datetime", "datetime64", "timedelta", "timedelta64")
@@ -122,7 +121,6 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
     table = _arrow.table(schema.encode(data, as_days=True))
     made = cut(table, 1 if npartitions is None else npartitions, new_series if data.ndim == 1 else new_frame)
     made = schema.typed(with_known_missing(made, data, schema), _abi.DK_CATEGORIES_PRESENT)
-    made = with_columns(made, dict.fromkeys(object_positions(data, schema), True), with_object_strings)
     made = made if chunksize is None else in_full_chunks(made, data.index, chunksize)
     if isinstance(data.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and data.index.freq is not None:
         made = _axes.with_property(made, _axes.FREQUENCY, data.index.freq)
@@ -173,12 +171,6 @@ def schema_of(data):
     levels = data.index.levels if isinstance(data.index, pd.MultiIndex) else [data.index]
     schema.levels |= {i: level.dtype for i, level in enumerate(levels) if lists_categories(level.dtype)}
     return schema
-
-
-def object_positions(data, schema):
-    """Of the columns that may be strings with another dtype than pandas' default."""
-    types = [] if ARE_STRINGS_OBJECTS else [data.dtype] if data.ndim == 1 else data.dtypes
-    return [i for i, of in enumerate(types) if isinstance(of, np.dtype) and of.kind == "O" and i not in schema.columns]
 
 
 def with_known_missing(rows, data, schema):

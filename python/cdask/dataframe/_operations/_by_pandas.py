@@ -17,7 +17,6 @@ import pandas as pd
 from ... import _abi
 from ..._computing._replay import PLAIN
 from ..._conversion._dtypes import has_mixed_categories
-from ..._conversion._retyping import with_object_strings
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
 from .._calls._gaps import as_numbers, has_gaps, typed_like
@@ -50,10 +49,13 @@ def natively(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any]) -
     if name in SAME_FOR_CATEGORIES and rows.dtype == "category":
         rows = rows._like(_abi.dk_astype(rows._frame, _abi.DK_TEXT))
     if name in BUILDERS:
-        return BUILDERS[name](rows, args, kwargs)
-    owner = getattr(pd.Series, function.accessor) if function.accessor else getattr(pd, type(rows).__name__)
-    method = getattr(owner, function.__name__, None)
-    return method and call(name, method, rows, args, kwargs)
+        made = BUILDERS[name](rows, args, kwargs)
+    else:
+        owner = getattr(pd.Series, function.accessor) if function.accessor else getattr(pd, type(rows).__name__)
+        method = getattr(owner, function.__name__, None)
+        made = method and call(name, method, rows, args, kwargs)
+    is_of_strings = made is not None and function.accessor == "str"
+    return with_missing_results(made, rows, function.__name__, args, kwargs) if is_of_strings else made
 
 
 class PartitionOrAll(NamedTuple):
@@ -148,8 +150,6 @@ def row_method(follows: str, name: str) -> Callable:
             args, kwargs = copied(args), copied(kwargs)
         if name in ("combine_first", "fillna", "mask", "where"):
             rows = typed_like(rows, (*args, *kwargs.values()), name == "fillna")
-        if name in ("map", "apply"):  # pandas infers the dtype of their results
-            rows = with_object_strings(rows, False)
         if name == "clip":
             rows = as_numbers(rows)
         if name in ("map", "replace") and not accessor and args:
@@ -161,9 +161,8 @@ def row_method(follows: str, name: str) -> Callable:
             made = mapped_by_table(rows, None if meta is None else as_described(meta, rows.name), *args, **kwargs)
         if made is not None:
             return made
-        made = dispatch(lambda: attempt(natively, function, rows, args, kwargs) if meta is None else None,
+        return dispatch(lambda: attempt(natively, function, rows, args, kwargs) if meta is None else None,
                         lambda: by_pandas(function, rows, args, kwargs, meta))
-        return like_objects(made, rows, name, args, kwargs) if accessor == "str" and meta is None else made
     method.__name__, method.__qualname__ = name, f"{follows}.{name}"
     method.__doc__ = DOC.format(summary=SUMMARIES[accessor][name], follows=f"{follows}.{name}")
     if accessor is None and name in NOTES:
@@ -222,15 +221,12 @@ def with_order(column: Any, func: Callable, na_action: Any = None, **others: Any
     return column.cat.rename_categories(values) if is_renaming else None
 
 
-def like_objects(made: Any, strings: Any, name: str, args: tuple, kwargs: dict[str, Any]) -> Any:
-    """Where strings are objects, so are those that a method makes of them. A predicate such as contains() is missing for a
-    missing string, unless `na=` is given."""
-    if not (ARE_STRINGS_OBJECTS or _abi.dk_has_object_strings(strings._frame)) or made.ndim != 1:
+def with_missing_results(made: Any, strings: Any, name: str, args: tuple, kwargs: dict[str, Any]) -> Any:
+    """Where strings are objects, a predicate such as contains() is missing for a missing string, unless `na=` is given."""
+    if not ARE_STRINGS_OBJECTS or made.ndim != 1 or made.dtype != "bool":
         return made
-    if made.dtype != "bool":
-        return with_object_strings(made)
-    na = signature(getattr(pd.Series.str, name)).bind(strings, *args, **kwargs).arguments.get("na")
-    return made.where(strings.notna()) if na is pd.api.extensions.no_default or pd.isna(na) else made
+    given = signature(getattr(pd.Series.str, name)).bind(strings, *args, **kwargs).arguments
+    return made if isinstance(given.get("na"), (bool, np.bool_, int)) else made.where(strings.notna())
 
 
 def copied(thing: Any) -> Any:

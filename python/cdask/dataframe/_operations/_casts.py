@@ -10,7 +10,7 @@ from ... import _abi, _tasks
 from ..._conversion import _carried, _dtypes, _labels, _logical
 from ..._conversion._dtypes import is_arrow_date, is_nullable, knows_categories, lists_categories
 from ..._conversion._extensions import is_extension
-from ..._conversion._retyping import marked, with_categories, with_columns, with_object_strings, with_type
+from ..._conversion._retyping import marked, with_categories, with_type
 from ..._conversion._sparse import dense_dtype
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string
 from .._calls._hive_keys import beside_values
@@ -96,7 +96,7 @@ def cast_to_objects(column):
     """astype(object). Strings stay a string column, and so do dates, decimals and bytes stay what they are."""
     of = dtype_of(column).categories if column.dtype == "category" else column
     if holds_strings(of.dtype) and (of is column or of.inferred_type in ("string", "empty")):
-        return with_object_strings(column._cast(STR))
+        return column._cast(STR)
     return column if isinstance(column.dtype, np.dtype) and column.dtype.kind == "O" else as_objects(column)
 
 
@@ -221,11 +221,7 @@ class Casting(RowsBase):
         elif lists_categories(self.dtype) and is_unknown_category(dtype) or is_extension(dtype) and dtype == self.dtype:
             return self._like(_abi.dk_astype(self._frame, self._kinds()[0]))
         if all(is_cast_here(of, dtype) for of in self._types()):
-            made = self._like(_abi.dk_astype(self._frame, kind := _dtypes.kind_of(dtype)))
-            if kind != _abi.DK_TEXT:
-                return made
-            strings = {i: False for i, of in enumerate(self._types()) if holds_strings(of)}
-            return with_columns(made, strings, with_object_strings)
+            return self._like(_abi.dk_astype(self._frame, _dtypes.kind_of(dtype)))
         if not isinstance(self, SeriesBase):
             return self.astype(dict.fromkeys(self._names(), dtype))
         if _carried.is_carried(self.dtype) or _carried.is_carried(dtype):
