@@ -31,6 +31,7 @@ def test_isin_rounds_no_integer(dtype):
     assert column.isin([2**53 + 1, 1, -2**60]).compute().tolist() == [False, True, True]
     assert column.to_frame().isin([2**53, 1 - 2**60]).x.compute().tolist() == [True, False, False]
     assert column.to_frame().query(f"x in [{2**53 + 1}, 1]").x.compute().tolist() == [1]
+    assert len(column.to_frame().query(f"x not in [{2**53 + 1}]")) == 3
 
 
 @pytest.mark.parametrize(("values", "subtype"), [([7, None, 0], int), ([True, None, False], bool), ([.5, None, 0], float)])

@@ -158,10 +158,11 @@ static dk_frame build_isin(const struct scope *scope, dk_frame column, struct op
         return frame_nomem(column.dk);
     inputs[0] = column;
     memcpy(inputs + 1, list.is_list ? list.members : &list.value, count * sizeof(*inputs));
-    for (size_t i = 1; i <= count; i++)
-        if (type_is_float(type_plain(type_of(column))) && is_rounded_as_float(inputs[i]))
-            return unsupported(column, "looking up floats among integers that no float equals");
-    return call_function("isin", inputs, count + 1);
+    size_t ninputs = 1;
+    for (size_t i = 1; i <= count; i++) /* an integer that no float equals matches no row */
+        if (!type_is_float(type_plain(type_of(column))) || !is_rounded_as_float(inputs[i]))
+            inputs[ninputs++] = inputs[i];
+    return call_function("isin", inputs, ninputs);
 }
 
 /* ---- operators ---- */
