@@ -95,8 +95,10 @@ static dk_status take_all(struct fetch *fetch, struct held *answer, dk_value *ou
 static dk_status fetch_once(struct fetch *fetch, dk_value *out)
 {
     struct held *answer = NULL;
-    DK_TRY(ask(fetch, &answer));
-    dk_status status = take_all(fetch, answer, out);
+    dk_status status = ask(fetch, &answer);
+    if (!answer)
+        return status;
+    status = take_all(fetch, answer, out);
     held_unref(answer);
     return status;
 }
