@@ -134,9 +134,10 @@ def test_strings_that_pandas_has_as_objects(folder, form):
     def program():
         df = SOURCES["csv"](folder)
         return eval(form, {"dd": dd, "df": df.assign(s=df.day.str.split("/").str[0])})
-    with accelerated():
+    with accelerated() as entries:
         found = computed(program)
     assert_same(found, computed(program))
+    assert "split" in entries[-1].native
 
 
 @pytest.mark.parametrize("name", ["n", "band", None])
