@@ -7,8 +7,10 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
+from .._binding._lifetime import Lazy
 from .._calls import Batch, Keywords, Parts, SharedBuffers, parts_of
 from .._conversion import _values
+from ..delayed import collect
 
 
 def random_token() -> str:
@@ -31,8 +33,20 @@ def token_of(thing: Any) -> str:
         return uuid.uuid4().hex
 
 
+def is_uncomputed(thing: Any) -> bool:
+    return isinstance(thing, Lazy) and not getattr(getattr(thing, "_handle", None), "is_persisted", False)
+
+
+def has_uncomputed(arguments: Any) -> bool:
+    """Their pickle would compute them, and the call would do so again."""
+    collect(arguments, found := list[Any](), is_uncomputed)
+    return bool(found)
+
+
 def call_tokens(batch: Batch, function: Any, kwargs: dict[str, Any]) -> Callable[[tuple[Any, ...]], str]:
     """A function from the positional arguments of a call to its token."""
+    if kwargs and has_uncomputed(kwargs):
+        return lambda args: uuid.uuid4().hex
     try:
         common = hashed(hashlib.blake2b(digest_size=16), batch.pickled(function)[1])
         if kwargs:
@@ -41,6 +55,8 @@ def call_tokens(batch: Batch, function: Any, kwargs: dict[str, Any]) -> Callable
         return lambda args: uuid.uuid4().hex
 
     def token(args: tuple[Any, ...]) -> str:
+        if has_uncomputed(args):
+            return uuid.uuid4().hex
         try:
             return str(hashed(common.copy(), parts_of(args)).hexdigest())
         except Exception:
