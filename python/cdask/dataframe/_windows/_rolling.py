@@ -208,11 +208,12 @@ class Rolling:
         if self._window.time:
             window = self._options["window"]  # a frequency such as "h" needs no number, unlike a Timedelta
             reach = pd.Timedelta(getattr(offset_of(window), "nanos", window)) + pd.Timedelta(1, unit="ns")
-        elif call.__name__ == "apply" and not self._options.get("closed"):  # more rows would repeat calls for whole windows
-            reach = max(self._window.rows - 1, 1)
         else:
             reach = self._window.rows + 1
         before, behind = reach, reach if self._options["center"] else 0
+        if call.__name__ == "apply" and self._window.rows and not self._options.get("closed"):
+            behind = (self._window.rows - 1) // 2 if self._options["center"] else 0  # more rows would repeat whole windows
+            before = self._window.rows - 1 - behind
         rows, function = self._rows, Overlapped(call, (), {})
         build = _abi.dk_map_rows if has_same_rows else _abi.dk_map_partitions
         calls_user = call.__name__ in ("apply", "agg")
