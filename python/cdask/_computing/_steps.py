@@ -336,22 +336,22 @@ def new_site(*called: Any) -> bytes | None:
     return step.sites.setdefault((name, step.names.count(name)), os.urandom(8))
 
 
-def history(item: Any, key: Any = None, has_types: bool = True) -> list[Any]:
+def history(item: Any, key: Any = None) -> list[Any]:
     """What the earlier runs of the running call have passed with this key, followed by `item`. Made-up types do not count."""
-    counts = is_recording() and not (has_types and _running.call.is_provisional)
+    counts = is_recording() and not _running.call.is_provisional
     items: list[Any] = _running.call.history.setdefault(key, []) if counts else []
     items.append(item)
     return list(items)
 
 
 def as_when_built(key: Any, read: Callable[[], Any]) -> Any:
-    """read() of something that may have changed when a call with made-up types is replayed, such as the working directory."""
+    """read() of something that may have changed when the running call is replayed, such as the working directory."""
     if not is_recording():
         return read()
     pinned = _running.call.pinned
-    if key not in pinned and _running.call.is_provisional:
+    if key not in pinned:
         pinned[key] = read()
-    return pinned[key] if key in pinned else read()
+    return pinned[key]
 
 
 def history_of_site(item: Any, site: bytes) -> list[Any]:

@@ -11,7 +11,7 @@ import pandas as pd
 from ... import _abi, config
 from ..._binding._lifetime import Lazy
 from ..._computing import _replay
-from ..._computing._steps import running_step
+from ..._computing._steps import as_when_built, running_step
 from ..._conversion import _carried, _dtypes, _logical
 from . import _aggregates, _formatting, _objects  # noqa: F401 - they register their rules
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
@@ -57,7 +57,7 @@ def is_enabled() -> bool:
     """A replay follows the setting under which its call was made."""
     if not (is_wanted := config.get(SETTING, True)):
         running_step()  # begins the record, which a call without guesses would not have yet
-    return IS_KNOWN_PYTHON and bool(_replay.history(is_wanted, SETTING, has_types=False)[0])
+    return IS_KNOWN_PYTHON and bool(as_when_built(SETTING, lambda: is_wanted))
 
 
 def check_enabled() -> None:
