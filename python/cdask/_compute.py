@@ -15,6 +15,7 @@ from typing import Any
 from . import _abi, _context, _tasks, config
 from ._binding import _exceptions, _signals
 from ._computing import _commits, _endings, _kept_results, _replay
+from ._computing._settling import offers_behind, withdraw_local
 from ._conversion import _values
 from ._serializing import _pickled_exceptions
 from ._support import _forked
@@ -424,6 +425,8 @@ def journaled(options, expressions, has_futures, frames=()):
     _replay.prepare(False, options.scheduler, lambda checks: _commits.dropped_checks(frames, checks) if frames else ())
     if not _replay.may_repeat_effects():
         return _kept_results.holding(False)
+    if options.cluster is not None:
+        withdraw_local(offers_behind())
     journal.expressions.append(expressions)
     return _kept_results.holding(journal.next_run(options.cluster, options.is_processes, has_futures, _replay.awaited_guesses()))
 

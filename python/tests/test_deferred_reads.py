@@ -148,10 +148,10 @@ def test_a_made_up_type_does_not_show(tmp_path, look):
         assert look(frame)
 
 
-def test_an_assignment_that_reads_rows_warns(tmp_path):
+def test_assigning_an_index_reads_nothing(tmp_path):
     frame = deferred_integers(tmp_path).to_frame()
-    with pytest.warns(UserWarning, match="will get them again"):
-        frame.index = frame.x
+    frame.index = frame.x
+    assert frame.compute().index.tolist() == real_rows_in(tmp_path / "calls") == DATA.tolist()
 
 
 def test_a_call_that_refuses_the_real_type_fails_each_computation(tmp_path):

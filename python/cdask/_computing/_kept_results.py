@@ -11,6 +11,7 @@ import dataclasses
 import fcntl
 import functools
 import itertools
+import mmap
 import os
 import pickle
 import socket
@@ -65,6 +66,14 @@ class Store:
     is_complete: bool = True
     confirmed: set[bytes] = dataclasses.field(default_factory=set)  # guesses
     overflow: tempfile.TemporaryDirectory[str] | None = None
+    taken: mmap.mmap | None = None  # a byte for each offered entry, in memory that forked workers share
+
+    def take(self, entry: int) -> bool:
+        """Returns whether no other process has taken this offered entry."""
+        if self.taken is None or entry >= len(self.taken):
+            return True
+        was_taken, self.taken[entry] = self.taken[entry], 1
+        return not was_taken
 
     def give_up(self) -> None:
         """What a restart has been promised stays."""
@@ -197,15 +206,16 @@ def claim(place: Place, run: str, inputs: Any) -> list[Any]:
                     place.entry.unlink(missing_ok=True)
                 return [entry.result]
         return []
-    entries = _stores.get(place.journal, Store()).entries
-    for entry in entries[place.entry:place.entry + 1]:
+    store = _stores.get(place.journal, Store())
+    for entry in (entries := store.entries)[place.entry:place.entry + 1]:
         if entry.runs.isdisjoint((run, NEXT_RUN)) and entry.inputs == inputs:
             with _lock:
                 if run not in entry.runs:
                     entry.runs.add(run)
-                    if run == NEXT_RUN:
-                        entries[place.entry] = Entry(None, None, None, entry.runs)
-                    return [entry.result]
+                    if run != NEXT_RUN:
+                        return [entry.result]
+                    entries[place.entry] = Entry(None, None, None, entry.runs)
+                    return [entry.result] if store.take(place.entry) else []
     return []
 
 
@@ -264,7 +274,15 @@ def learn(journals: list[str], places: dict[Key, list[Place]], is_offered: bool)
     for journal in journals:
         store_of(journal).places = places
     if is_offered:
-        offered[journals[0]] = _stores[journals[0]]
+        store = offered[journals[0]] = _stores[journals[0]]
+        store.taken = mmap.mmap(-1, len(store.entries)) if store.entries else None
+
+
+def withdraw(journal: str) -> bool:
+    """Ends an offer. Returns whether any of its results were still waiting."""
+    store = offered.pop(journal, Store())
+    return any(place.entry.exists() if isinstance(place.entry, Path) else store.take(place.entry)
+               for places in store.places.values() for place in places)
 
 
 def forget(journal: str) -> None:

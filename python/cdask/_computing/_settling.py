@@ -5,9 +5,12 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._binding._warnings import advise
+from . import _kept_results
 from ._guessing import Guess, Probe, decide
+from ._journal import Journal
 from ._origins import has_effects
 from ._steps import (
+    EARLY,
     REPEATS,
     Step,
     _running,
@@ -81,10 +84,10 @@ def keep_results_of_groups() -> None:
         journal().keeps_all = True
 
 
-def reads_early() -> bool:
+def reads_early(has_function: bool = False) -> bool:
     """For a call that computes rows only to learn a type, where Dask computes none. Returns whether users' functions make these
-    rows. The further runs of the call then get their results."""
-    if not is_recording() or not any(step.sites for step in steps_before(_running.call)):
+    rows. The further runs of the call then get their results. `has_function`: the call itself has mapped one."""
+    if not is_recording() or not (has_function or any(step.sites for step in steps_before(_running.call))):
         return False
     journal().is_early = journal().reuses = True
     return True
@@ -115,6 +118,18 @@ def require_real_types(scheduler: Any = None) -> None:
             end_deferrals(_running.call)
             journal().scheduler = scheduler
             raise Unprepared(scheduler)
+
+
+def offers_behind() -> list[Journal]:
+    """The journals whose results wait for a computation of the running call's inputs."""
+    steps = steps_before(_running.call) if _kept_results.offered and is_recording() else ()
+    return [one for step in steps for one in step.journals if one.name in _kept_results.offered]
+
+
+def withdraw_local(offers: list[Journal]) -> None:
+    """For tasks that leave this process, and so cannot reach its results. A later computation would find them outdated."""
+    if [one for one in offers if not one.clients and _kept_results.withdraw(one.name)]:
+        advise(EARLY)
 
 
 def scheduler_of_replay() -> Any:

@@ -335,7 +335,7 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
     def _example(self):
         index = example_index(self._frame)
         if is_extension(self.dtype):  # nobody can make up its values
-            first = self._head(1, self.npartitions).array
+            first = pd.array([], self.dtype) if _replay.defers_reading() else self._head(1, self.npartitions).array
             return pd.Series(first.take([len(first) - 1] * 2, allow_fill=True), index, name=self.name)
         if _carried.is_objects(self.dtype):
             return objects_like(self, index)

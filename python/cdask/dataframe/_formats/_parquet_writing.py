@@ -19,6 +19,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._binding._warnings import advise
+from ..._computing._replay import reads_early
 from ..._conversion import _carried, _labels
 from .._calls._arguments import label_list, name_list
 from .._expression._collections import Collection
@@ -117,6 +118,7 @@ def with_plain_keys(rows: Any, keys: list[Any]) -> tuple[Any, list[str]]:
     names = [name for name, of in zip(rows._names(), rows._types()) if name in keys and _carried.is_any(of)]
     if not names:
         return rows, []
+    reads_early()
     first = {name: column.dropna() for name, column in rows[names]._head(1000, 1).items()}
     types = {name: KEY_TYPES.get(pd.api.types.infer_dtype(column)) for name, column in first.items()
              if all(isinstance(one, (str, numbers.Number, np.bool_)) for one in column)}

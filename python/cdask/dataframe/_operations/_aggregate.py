@@ -8,6 +8,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._computing._replay import reads_early
 from ..._conversion import _carried
 from ..._conversion._pandas_schema import as_for_user
 from .._expression._collections import Collection
@@ -172,6 +173,8 @@ class Aggregating(Collection):
             parts = rows.map_partitions(as_rows, chunk, chunk_options)
             has_objects = is_users(chunk) and any(map(_carried.is_objects, parts._types()))
             example = of_dummy_rows(rows, chunk, chunk_options, last, options) if has_objects else None
+            if has_objects and example is None:
+                reads_early(has_function=True)
             if is_tree:
                 meta = last(parts._example(), **options) if example is None else example
                 meta = object if isinstance(meta, dict) else meta  # a value, not names and dtypes

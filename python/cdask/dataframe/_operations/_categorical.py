@@ -8,6 +8,7 @@ import pandas as pd
 from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._computing._collections import compute
+from ..._computing._replay import defers_reading, recorded
 from ..._conversion._dtypes import knows_categories
 from ..._conversion._retyping import with_categories
 from ..._support._absent import missing
@@ -120,11 +121,14 @@ class Categories:
         used = self._series.unique().compute().cat.remove_unused_categories().cat.categories
         return self._made("set_categories", used)
 
+    @recorded
     def _made(self, name: str, *args: Any, **kwargs: Any) -> Series:
         given: Any = next(iter((*args, *kwargs.values())), None)
         if pd.api.types.is_list_like(given) and (name != "rename_categories" or isinstance(given, dict)) and (
                 series := beside_categories(self._series, given)) is not self._series:
             return series.cat._made(name, *args, **kwargs)  # type: ignore[no-any-return]
+        if not knows_categories(self._series.dtype) and defers_reading():
+            return self._series
         categories = self.categories
         example = pd.Series(pd.Categorical(categories[[0, 0]] if len(categories) else [None, None], categories, self.ordered),
                             name=self._series.name)

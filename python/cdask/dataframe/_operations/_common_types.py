@@ -9,6 +9,7 @@ import numpy as np
 
 from ... import _abi
 from ..._computing._collections import compute
+from ..._computing._replay import defers_reading
 from .._expression._builders import assigned, column_of, index_of
 from .._expression._index_levels import with_labels
 from .._support._exact_results import EXACT_IN_FLOAT
@@ -67,7 +68,7 @@ def dtype_like(columns: list[Any], nullable: str) -> str:
 def as_exact_integers(columns: list[Any]) -> list[Any]:
     """Integers of mixed signs in one integer type, if float64 would round one. Their ranges are computed now. The library
     reports it if no type holds them."""
-    if not mix_signs(columns):
+    if not mix_signs(columns) or defers_reading():
         return columns
     found = compute(*(test.any() for column in columns for test in (is_rounded(column), column < 0, column > INT64_MAX)))
     is_long, is_negative, is_huge = (any(found[i::3]) for i in range(3))

@@ -356,12 +356,10 @@ class Labelling(Collection):
                                            npartitions=0 if isinstance(npartitions, str) else operator.index(npartitions or 0),
                                            compute=ctypes.pointer(chosen.filled))
         filled.owned = table and NativeValue(_abi.dk_value_table(table))
-        if labels is others[0]:
-            made = _compute.build(chosen, _abi.dk_set_index, self._frame, labels._frame, ctypes.byref(filled))
-        else:
-            made = _compute.build(chosen, _abi.dk_set_index_column, self._frame, _labels.encoded(labels.name),
-                                  ctypes.byref(filled))
-        return self._like(made)
+        build, key = ((_abi.dk_set_index, labels._frame) if labels is others[0] else
+                      (_abi.dk_set_index_column, _labels.encoded(labels.name)))
+        arguments = self._frame, key, ctypes.byref(filled)
+        return self._like(_compute.build(chosen, build, *arguments) if sort or sorted or table else build(*arguments))
 
     def _labels_of(self, other: Any) -> Any:
         if hasattr(other, "columns"):

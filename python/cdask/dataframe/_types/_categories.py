@@ -6,6 +6,7 @@ from typing import Any
 
 import pandas as pd
 
+from ..._computing._replay import defers_reading
 from ..._conversion import _dtypes
 from ..._conversion._dtypes import has_mixed_categories, knows_categories
 from ..._conversion._type_info import has_nullable_categories
@@ -16,8 +17,10 @@ from .._expression._builders import column_of
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
 
 
-def first_dtype(column: Any, npartitions: int = 1) -> pd.CategoricalDtype:
-    return column.dtype if knows_categories(column.dtype) else column._head(1, npartitions).dtype  # type: ignore[no-any-return]
+def first_dtype(column: Any, npartitions: int = 1, nrows: int = 1) -> pd.CategoricalDtype:
+    if knows_categories(column.dtype):
+        return column.dtype  # type: ignore[no-any-return]
+    return pd.CategoricalDtype([]) if defers_reading() else column._head(nrows, npartitions).dtype
 
 
 def dtype_of(column: Any) -> pd.CategoricalDtype:
@@ -37,7 +40,7 @@ def stay_categories(columns: list[Any]) -> bool:
     types = [one for one in map(dtype_of, columns) if len(one.categories)]
     can_unite = not any(one.ordered for one in types) and len({str(one.categories.dtype) for one in types}) == 1
     return are_equal(types) or can_unite and (
-        are_equal(map(first_dtype, columns)) or are_equal(column._head(SHOWING_ROWS, 1).dtype for column in columns))
+        are_equal(map(first_dtype, columns)) or are_equal(first_dtype(column, nrows=SHOWING_ROWS) for column in columns))
 
 
 def is_ordered(column: Any) -> bool:

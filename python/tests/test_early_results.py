@@ -1,0 +1,130 @@
+"""What cdask reads for its own needs gives a function no row twice, and an early result serves one computation."""
+import gc
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import cdask
+import cdask.dataframe as dd
+from cdask.distributed import Client
+
+pytestmark = pytest.mark.filterwarnings("error:a type was needed")
+DATA = pd.DataFrame({"id": range(100, 112), "key": [7, 8, 9] * 4, "word": ["a", "b"] * 6})  # dummy rows have smaller ids
+IDS = DATA.id.tolist()
+
+
+@pytest.fixture
+def note(tmp_path):
+    """A function of partitions. note.ids() has the rows that it has got in any process, since the last look."""
+    (path := tmp_path / "calls").touch()
+
+    def function(part):
+        with open(path, "a") as file:
+            file.write("".join(f"{one} " for one in part.id if one >= IDS[0]))
+        return part
+
+    def ids():
+        found = sorted(map(int, path.read_text().split()))
+        path.write_text("")
+        return found
+
+    function.ids = ids
+    return function
+
+
+def small_cluster():
+    return Client(n_workers=1, threads_per_worker=1, dashboard_address=None)
+
+
+STEPS = {
+    "concat": lambda df, package: package.concat([df.word.astype("category")] * 2),
+    "groups": lambda df, _: df.astype({"word": "category"}).groupby(["word", "key"], observed=True).size(),
+    "merge": lambda df, _: df.astype({"word": "category"}).merge(DATA[["word"]][:1].astype("category")).id,
+    "strings": lambda df, _: df.word.astype("category").str.upper(),
+    "ordered": lambda df, _: df.key.astype("category").cat.as_ordered(),
+    "renamed": lambda df, _: df.key.astype("category").cat.rename_categories(list("xyz")) == "y",
+    "signs": lambda df, package: package.concat([df.id.astype("uint64"), -df.id])}
+
+
+@pytest.mark.parametrize("name", STEPS)
+def test_a_step_whose_type_depends_on_rows_shares_the_calls_of_the_computation(note, name):
+    made = STEPS[name](dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:0]), dd)
+    assert not note.ids()
+    for _ in range(2):
+        pd.testing.assert_series_equal(made.compute(), STEPS[name](dd.from_pandas(DATA, 3), dd).compute())
+        assert note.ids() == IDS
+    assert made.compute().tolist() == STEPS[name](DATA, pd).tolist()
+
+
+def with_early_result(note):
+    df = dd.from_pandas(DATA, 3).map_partitions(note, meta=dict(DATA.dtypes))
+    assert df.index.name is None and note.ids() == IDS[:4]
+    return df
+
+
+@pytest.mark.parametrize("compute", [lambda df: df.id.compute(scheduler="processes"),
+                                     lambda df: cdask.compute(df.id.to_dask_array())[0]], ids=["processes", "array"])
+def test_an_early_result_serves_only_the_next_computation(note, compute):
+    df = with_early_result(note)
+    for called in (IDS[4:], IDS):
+        assert list(compute(df)) == IDS and note.ids() == called
+
+
+def test_an_early_result_outlives_the_dataframe_of_an_array(note):
+    array = with_early_result(note).id.to_dask_array()
+    gc.collect()
+    assert list(array.compute(scheduler="sync")) == IDS and note.ids() == IDS[4:]
+
+
+def on_cluster(df):
+    with small_cluster():
+        return df.id.compute().tolist()
+
+
+@pytest.mark.parametrize("compute", [on_cluster, lambda df: df.id.to_bag().compute(scheduler="processes", num_workers=1)])
+def test_an_early_result_that_tasks_cannot_reach_is_dropped_with_a_warning(note, compute):
+    df = with_early_result(note)
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert compute(df) == IDS == note.ids()
+    assert df.id.compute().tolist() == IDS == note.ids()
+
+
+def test_an_early_result_on_a_closed_cluster_is_computed_again(note):
+    with small_cluster():
+        df = with_early_result(note)
+    assert df.id.compute().tolist() == IDS == note.ids()
+
+
+def test_a_lazy_argument_of_a_task_is_computed_once(note):
+    def count(rows):
+        return len(rows)
+
+    with small_cluster() as client:
+        for submit in (lambda df: client.submit(count, df), lambda df: client.submit(count, rows=df),
+                       lambda df: client.map(count, [df])[0], lambda df: client.map(lambda _, rows: len(rows), [0], rows=df)[0]):
+            assert submit(dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:0])).result() == len(DATA)
+            assert note.ids() == IDS
+
+
+@pytest.mark.parametrize("window", [1, 2, 3, 4, 7])
+def test_a_centred_rolling_function_gets_each_window_once(window):
+    values, ends = DATA.id.astype(float), []
+    windows = dd.from_pandas(values, 3).rolling(window, center=True)
+    made = windows.apply(lambda one: ends.append(one[-1]) or one.sum(), raw=True)
+    pd.testing.assert_series_equal(made.compute(scheduler="threads"), values.rolling(window, center=True).sum())
+    assert sorted(end for end in ends if end >= IDS[0]) == IDS[window - 1:]
+
+
+def test_a_reduction_that_needs_real_objects_for_its_columns_warns(note):
+    with pytest.warns(UserWarning, match="will get them again"):
+        made = dd.from_pandas(DATA, 3).reduction(lambda part: set(note(part).id), lambda sets: pd.DataFrame({"n": [len(sets)]}))
+    assert note.ids() == IDS and made.compute().n.tolist() == [3]
+
+
+@pytest.mark.filterwarnings("ignore::UserWarning")
+def test_a_restart_draws_the_same_sample():
+    ids = dd.from_pandas(DATA.id, 3)
+    widened = ids.map_partitions(lambda part: part + 0.5 if part.max() == IDS[-1] else part, meta=DATA.id[:0])
+    found, expected = (rows.sample(frac=0.5, random_state=np.random.default_rng(1)).compute() for rows in (widened, ids))
+    assert found.index.equals(expected.index)
