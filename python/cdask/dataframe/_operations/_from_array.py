@@ -12,6 +12,8 @@ from ... import _abi, _tasks
 from ..._computing._replay import with_real_types
 from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._from_memory import from_pandas
+from .._expression._collections import Collection
+from .._expression._index_levels import levels_of
 from .._functions._mapped import from_lazy_calls, from_map, result_of
 from .._support._typed import type_with_na
 from ._lazy_array import Array
@@ -106,6 +108,8 @@ def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = 
     -------
     DataFrame or Series
     """
+    if isinstance(index, Collection) and len(levels := levels_of(index)) > 1:
+        return with_index_of(from_dask_array(x, columns, None, meta), levels[0], indexed_like)
     if isinstance(x := with_real_types(x), Array):
         return of_values(x, columns, index) if x._rows is not None else from_dask_array(x.to_dask_array(), columns, index, meta)
     if index is not None and not hasattr(index, "npartitions"):
@@ -121,11 +125,13 @@ def from_dask_array(x: Any, columns: Any = None, index: Any = None, meta: Any = 
     divisions = [*starts, max(ends[-1] - 1, 0)] if is_known and all(sizes) else None
     calls = [(block, start, columns) for block, start in zip(x.to_delayed().ravel(), starts)]
     made = from_lazy_calls(rows_of_block, calls, meta, divisions, "from-dask-array")
-    if index is None:
-        return made
-    if index.npartitions != made.npartitions:
-        raise ValueError(f"the index has {index.npartitions} partitions, and the array {made.npartitions} blocks of rows")
-    return made.map_partitions(relabelled, index.to_series(), meta=relabelled(made._example(), index._example()))
+    return made if index is None else with_index_of(made, index.to_series(), relabelled)
+
+
+def with_index_of(made: Any, labels: Any, relabel: Any) -> Any:
+    if labels.npartitions != made.npartitions:
+        raise ValueError(f"the index has {labels.npartitions} partitions, and the array {made.npartitions} blocks of rows")
+    return made.map_partitions(relabel, labels, meta=relabel(made._example(), labels._example()))
 
 
 def of_values(values: Array, columns: Any, index: Any) -> Any:
@@ -143,6 +149,10 @@ def of_values(values: Array, columns: Any, index: Any) -> Any:
 
 def relabelled(rows: Any, labels: pd.Series) -> Any:
     return rows.set_axis(pd.Index(labels.array, name=labels.name))
+
+
+def indexed_like(rows: Any, other: pd.Series) -> Any:
+    return rows.set_axis(other.index)
 
 
 class Beside:
