@@ -53,9 +53,23 @@ def with_columns_like(lazy: Any, columns: pd.Index) -> Any:
     return with_property(with_names(lazy, columns.names), DTYPE, None if is_inferred else columns.dtype)
 
 
-def without_levels(lazy: Any) -> Any:
-    """`lazy`, whose tuples are labels of one level."""
-    return with_property(lazy, DTYPE, np.dtype(object)) if any(isinstance(name, tuple) for name in lazy._names()) else lazy
+def has_tuples(lazy: Any) -> bool:
+    return _labels.any_tuple(column_strings(lazy._frame))
+
+
+def has_levels(lazy: Any) -> bool:
+    """Whether it is a dataframe whose columns have several levels."""
+    return bool(lazy.ndim == 2 and (has_tuples(lazy) or property_of(lazy._frame, NAMES)) and lazy.columns.nlevels > 1)
+
+
+def names_below(lazy: Any, label: Any) -> list[Any]:
+    """The columns whose outer levels are `label`."""
+    return list(_labels.below(label, lazy._names())) if has_levels(lazy) else []
+
+
+def flat_like(lazy: Any, sources: list[Any]) -> Any:
+    """`lazy`, whose tuples are labels of one level, unless the columns of one of its `sources` have several."""
+    return with_property(lazy, DTYPE, np.dtype(object)) if has_tuples(lazy) and not any(map(has_levels, sources)) else lazy
 
 
 def with_axis_of(lazy: Any, source: Any) -> Any:

@@ -219,6 +219,11 @@ def registered_in(names: Iterable[bytes | None]) -> dict[str, Any]:
     return {part: label_of(part) for name in names if name for part in REGISTERED_PART.findall(name.decode())}
 
 
+def any_tuple(names: list[bytes | None]) -> bool:
+    """Whether one of the names stands for a tuple. Each assignment asks this, so other names are not decoded."""
+    return TUPLE.encode() in b"".join(filter(None, names)) and any(isinstance(decoded(name), tuple) for name in names)
+
+
 def split_parts(text: str) -> tuple[list[str], str]:
     """The parts of a tuple with which `text` begins, and the rest."""
     parts, left = [], text.encode()
@@ -306,6 +311,11 @@ def listed(labels: Any, rows: Any = None) -> list[Any]:
 
 def parts_of(label: Any) -> tuple:
     return label if isinstance(label, tuple) else (label,)
+
+
+def unpadded(label: Any) -> Any:
+    """Among several levels, pandas has ("k", "") for the label "k". The library may have either as the name."""
+    return label[0] if type(label) is tuple and label and all(are_equal(part, "") for part in label[1:]) else label
 
 
 def below(key: Any, known: Iterable[Any]) -> dict[Any, tuple]:

@@ -67,6 +67,16 @@ def labelled(columns: list[Collection], labels: list[Any]) -> DataFrame:
     return new_frame(_abi.dk_to_frame(frames, label_list(labels)))
 
 
+def with_matching_names(frames: list[Any]) -> list[Any]:
+    """The library pairs columns by their names, so "k" becomes ("k", "") where another dataframe with levels has that."""
+    if not all(map(_axes.has_levels, reversed(frames))):
+        return frames
+    padded = {_labels.unpadded(name): name for one in frames for name in one._names() if isinstance(name, tuple)}
+    wanted = [[padded.get(name, name) for name in one._names()] for one in frames]
+    return [one if names == one._names() else _axes.with_axis_of(side_by_side(columns_of(one), names), one)
+            for one, names in zip(frames, wanted)]
+
+
 def numbered(rows: Any, side: str) -> Any:
     """A dataframe whose columns have names that the other side has not."""
     columns = columns_of(rows)

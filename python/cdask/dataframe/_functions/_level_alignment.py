@@ -18,6 +18,7 @@ from .._calls._same_rows import (
     named_like,
     numbered,
     share_partitions,
+    with_matching_names,
 )
 from .._expression._builders import assigned, index_of
 from .._expression._index_levels import level_called, levels_of, with_labels
@@ -38,6 +39,13 @@ def is_plain_index(rows: Any) -> bool:
 
 def has_categorical_index(rows: Any) -> bool:
     return bool(_abi.dk_frame_index_type(rows._frame) == _abi.DK_CATEGORY)
+
+
+def has_sorted_index(rows: Any) -> bool:
+    """Whether the index is known to ascend: it has divisions, or it has the keys of groups that no step can have moved."""
+    groupings, *others = (_abi.dk_frame_depth(rows._frame, kind)
+                          for kind in (_abi.DK_STEP_GROUPBY, _abi.DK_STEP_OPERATOR, _abi.DK_STEP_ANY_MAP))
+    return bool(groupings and not any(others) or rows.known_divisions)
 
 
 def needs_pandas(left: Any, right: Any) -> bool:
@@ -125,6 +133,7 @@ def with_paired_columns(left: Any, right: Any) -> tuple[Any, Any]:
     of its own, by which the library matches it."""
     if not isinstance(left, FrameBase) or not isinstance(right, FrameBase):
         return left, right
+    left, right = with_matching_names([left, right])
     ours, theirs = left._names(), right._names()
     if not (ours and theirs and _labels.shared([*ours, *theirs])) or ours == theirs:
         return left, right

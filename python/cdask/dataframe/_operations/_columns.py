@@ -44,15 +44,23 @@ class Affixed:
         return f"{self.prefix}{name}{self.suffix}"
 
 
+def renames_padding(rename: Renamed) -> bool:
+    """Whether it changes the empty string in a label such as ("k", "")."""
+    try:
+        return bool(rename("") != "")
+    except (LookupError, TypeError, ValueError):
+        return False
+
+
 def with_renamed_columns(rows: Any, mapper: Any) -> Any:
     """Each level of the columns is renamed by itself, unless a dict names the whole label."""
-    rename, has_levels = Renamed(mapper), any(isinstance(name, tuple) for name in rows._names()) and rows.columns.nlevels > 1
+    rename, has_levels = Renamed(mapper), _axes.has_levels(rows)
+    names = list(map(_labels.plain, rows._names()))
+    if has_levels and not all(isinstance(name, tuple) for name in names) and renames_padding(rename):
+        names = list(rows.columns)
     labels = [tuple(map(rename, name)) if has_levels and isinstance(name, tuple) and (callable(mapper) or name not in mapper)
-              else rename(name) for name in map(_labels.plain, rows._names())]
-    made = rows._renamed(labels)
-    is_tuple = [isinstance(label, tuple) for label in labels]
-    if any(is_tuple) and rows.columns.nlevels == 1 and (not all(is_tuple) or any(isinstance(name, tuple) for name in rows)):
-        made = _axes.without_levels(made)
+              else rename(name) for name in names]
+    made = _axes.flat_like(rows._renamed(labels), [rows])
     return made if has_levels and made.columns.nlevels == 1 else _axes.with_names_of(made, rows)
 
 

@@ -13,11 +13,12 @@ from pandas.errors import MergeError
 from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._binding._lifetime import Lazy
-from ..._conversion import _axes, _labels
+from ..._conversion import _labels
 from ..._conversion._dtypes import knows_categories
 from ..._support._pandas_versions import STR, holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
+from .._calls._same_rows import with_matching_names
 from .._expression._collections import Collection
 from .._expression._index_levels import level_names
 from .._expression._kinds import FrameBase, SeriesBase
@@ -25,6 +26,7 @@ from .._functions._level_alignment import with_categories_of
 from .._types._categories import as_values, as_values_unless_equal, dtype_of, is_ordered
 from ._common_types import INDEX, as_exact_integers, as_objects_if_mixed, converted, dtype_like, is_column, is_rounded, mix_signs
 from ._dask_collections import own_rows
+from ._join_labels import INDICATOR, JoinLabels
 from ._object_keys import as_objects, has_objects, unified
 from ._sorting import SHUFFLES
 
@@ -33,7 +35,6 @@ if TYPE_CHECKING:
 
 Keys = str | Sequence[str] | None
 MOST_JOINS = 64  # one after the other
-MARKS = b"\x7fleft", b"\x7fright"  # suffixes that with_suffixes() replaces
 PLAIN_KEYS = _abi.DK_INT32, _abi.DK_INT64, _abi.DK_FLOAT64, _abi.DK_TEXT
 
 
@@ -118,10 +119,6 @@ class Joining(Collection):
             own = right_on if how == "right" else left_on
             names = _labels.listed(on if own is None else own) or [name for name in self._names() if name in right._names()]
             return in_order(joined, [] if left_index else names, suffixes[how == "right"], how)
-        left_suffix, right_suffix = map(suffix_of, suffixes)
-        if has_equal_suffixes := left_suffix and left_suffix == right_suffix:  # numbered, like all labels that repeat
-            left_suffix, right_suffix = (_labels.text_of(one).encode() for one in _labels.apart(suffixes))
-        name = "_merge" if indicator is True else indicator or None
         if how == "cross":
             if on is not None or left_on is not None or right_on is not None or left_index or right_index:
                 raise MergeError("Can not pass on, right_on, left_on or set right_index=True or left_index=True")
@@ -135,9 +132,9 @@ class Joining(Collection):
             raise NotImplementedError("merge(): a key must be the name of a column or of the index: assign the lazy one first")
         if any(isinstance(key, (pd.Series, np.ndarray)) and len(key) > 1 for key in (left_on, right_on)):
             raise MergeError("merge(): left_on and right_on take names of columns: add the values first, df.assign(key=...)")
-        other = side("right", right)  # which stays until the expression is built
+        ours, other = with_matching_names([self, side("right", right)])  # which stay until the expression is built
         if on is None and left_on is None and right_on is None and not left_index and not right_index:
-            left_index = right_index = not set(self._names()) & set(other._names())  # as Dask does it
+            left_index = right_index = not set(ours._names()) & set(other._names())  # as Dask does it
         same = _labels.listed(on if left_on is None else left_on if left_on == right_on else None)
         levels = [levels_among(rows, same) for rows in (self, other)] if len(same) > 1 else [[], []]
         if any(levels):
@@ -151,17 +148,16 @@ class Joining(Collection):
                                                        "broadcast": broadcast, "validate": validate})
         options = _abi.dk_merge_options(
             how=how.encode(), on=keys("on", on), left_on=keys("left_on", left_on), right_on=keys("right_on", right_on),
-            left_index=left_index, right_index=right_index, left_suffix=left_suffix, right_suffix=right_suffix,
-            indicator=None if name is None else name.encode(), validate=None if validate is None else validate.encode(),
+            left_index=left_index, right_index=right_index, validate=None if validate is None else validate.encode(),
             exchange=broadcast is False, npartitions=npartitions or 0)
         named = [_labels.listed(own if on is None else on) for own in (left_on, right_on)]
         if not (left_index or right_index or any(named)):
             theirs = set(other._names())
-            named = [[name for name in self._names() if name in theirs]] * 2
-        overlap = [] if how == "leftsemi" else overlapping_labels(self, other, named, suffixes)
-        if overlap:
-            options.left_suffix, options.right_suffix = left_suffix, right_suffix = marks_for(suffixes)
-        ours: Any = self
+            named = [[name for name in ours._names() if name in theirs]] * 2
+        labels = JoinLabels([ours, other], named, suffixes, how)
+        name = "_merge" if indicator is True else indicator or (INDICATOR if labels.filled else None)
+        options.left_suffix, options.right_suffix = labels.suffixes
+        options.indicator = None if name is None else name.encode()
         pairs = [pair for pair in zip([INDEX] if left_index else named[0], [INDEX] if right_index else named[1])
                  if not (is_plain_key(ours, pair[0]) and is_plain_key(other, pair[1]))]
         for pair in pairs:
@@ -175,14 +171,8 @@ class Joining(Collection):
         if how == "outer" and left_index and right_index:
             made = with_categories_of(made, [ours, other])
         elif how == "outer":
-            made = in_order_of_categories(made, named, [left_suffix, right_suffix])
-        if overlap:
-            made = with_suffixes(made, overlap, suffixes)
-        elif has_equal_suffixes:
-            if taken := set(_labels.shared(made._names())) & set(made._names()):
-                raise MergeError(f"Passing 'suffixes' which cause duplicate columns {taken.pop()!r} is not allowed.")
-            made = made.rename(columns=_labels.plain)  # a tuple has got the suffix in its first part
-        made = with_flat_tuples(made, [self, other])
+            made = in_order_of_categories(made, named, labels.suffixes)
+        made = labels(made, name)
         return made if npartitions in (None, made.npartitions) else made.repartition(npartitions=npartitions)
 
     def join(self, other: Any, on: Keys = None, how: str = "left", lsuffix: str = "", rsuffix: str = "",
@@ -247,43 +237,6 @@ def merge(left: Any, right: Any, how: str = "inner", on: Keys = None, left_on: K
         right, how=how, on=on, left_on=left_on, right_on=right_on, left_index=left_index, right_index=right_index, sort=sort,
         suffixes=suffixes, copy=copy, indicator=indicator, validate=validate, **options)
     return joined
-
-
-def overlapping_labels(left: Any, right: Any, named: list[list[Any]], suffixes: Sequence[str | None]) -> list[list[Any]]:
-    """The labels of each side that get a suffix, if it takes Python to print one of them. `named` are the keys of each side."""
-    if not any(suffixes) or all(isinstance(name, str) for name in right._names()):
-        return []
-    names = [left._names(), right._names()]
-    named = [[_labels.meant(key, known) for key in own] for own, known in zip(named, names)]
-    both = set(names[0]) & set(names[1]) - {one for one, other in zip(*named) if _labels.are_equal(one, other)}
-    strings = {name for name in both if isinstance(name, str)}
-    keeps_key = "" in suffixes and strings & {*named[0], *named[1]}  # which the library finds by its name
-    if strings == both or keeps_key or any(map(_labels.shared, names)) or max(left.columns.nlevels, right.columns.nlevels) > 1:
-        return []
-    return [[name for name in own if name in both] for own in names]
-
-
-def marks_for(suffixes: Sequence[str | None]) -> list[bytes]:
-    return [b"" if suffix is None else mark for suffix, mark in zip(suffixes, MARKS)]
-
-
-def with_suffixes(joined: Any, overlap: list[list[Any]], suffixes: Sequence[str | None]) -> Any:
-    """As in pandas, even an empty suffix makes a string of a label, and a key 0 that has become a new column is called by its
-    position, as "key_0".   Errors: MergeError."""
-    names, new_keys = joined._names(), set() if None in suffixes else {0} & set(overlap[0])
-    labels = [f"key_{i}" if name in new_keys else name for i, name in enumerate(names)]
-    for own, suffix, mark in zip(overlap, suffixes, MARKS):
-        for at, label in zip([i for i, name in enumerate(names) if mark in _labels.text_of(name).encode()], own):
-            labels[at] = f"{label}{suffix}"
-    if suffixes[0] != suffixes[1] and (taken := _labels.shared(_labels.apart(labels))):
-        raise MergeError(f"Passing 'suffixes' which cause duplicate columns {taken[0]!r} is not allowed.")
-    return _axes.with_names_of(joined._renamed(labels), joined)
-
-
-def with_flat_tuples(joined: Any, sides: list[Any]) -> Any:
-    """Tuples that are labels of one level on a side stay such. Only an axis with a recorded dtype has them."""
-    has_dtype = any(_abi.dk_frame_axis_property(rows._frame, _axes.DTYPE) for rows in sides)
-    return _axes.without_levels(joined) if has_dtype and all(rows.columns.nlevels == 1 for rows in sides) else joined
 
 
 def in_few_frames(frames: Sequence[Any], how: str) -> Sequence[Any]:
@@ -464,8 +417,7 @@ def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None
         The key types cannot be compared, or arguments conflict. This is a subclass of ValueError. Missing or unsorted keys raise
         ValueError at compute time.
     """
-    ours, theirs = side("left", left), side("right", right)
-    left_suffix, right_suffix = map(suffix_of, suffixes)
+    ours, theirs = with_matching_names([side("left", left), side("right", right)])
     names = {"on": on, "left_on": left_on, "right_on": right_on}
     chosen = {what: keys(what, name) for what, name in names.items()}
     if any(one.count > 1 for one in chosen.values()):
@@ -478,8 +430,8 @@ def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None
         ours, theirs = (with_levels_as_columns(rows, key, key) for rows in (ours, theirs))
     named = [[*_labels.listed(own_by if by is None else by), *_labels.listed(own if on is None else on)]
              for own_by, own in ((left_by, left_on), (right_by, right_on))]
-    if overlap := overlapping_labels(ours, theirs, named, suffixes):
-        left_suffix, right_suffix = marks_for(suffixes)
+    labels = JoinLabels([ours, theirs], named, suffixes)
+    left_suffix, right_suffix = labels.suffixes
     options = _abi.dk_merge_asof_options(
         **{what: one.names[0] if one.count else None for what, one in chosen.items()}, left_index=left_index,
         right_index=right_index, by=keys("by", by), left_by=keys("left_by", left_by), right_by=keys("right_by", right_by),
@@ -489,7 +441,7 @@ def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None
         made = ours._like(_abi.dk_merge_asof(ours._frame, theirs._frame, ctypes.byref(options)))
     except ValueError as error:
         raise MergeError(str(error)) from None
-    joined: DataFrame = with_flat_tuples(with_suffixes(made, overlap, suffixes) if overlap else made, [ours, theirs])
+    joined: DataFrame = labels(made)
     return joined
 
 
@@ -528,7 +480,3 @@ def keys(what: str, names: Keys) -> Any:
         raise TypeError(f"merge(): {what} takes names of columns, not {type(strange[0]).__name__}: add the values as a column "
                         "first, df.assign(key=...)")
     return label_list(names)
-
-
-def suffix_of(suffix: str | None) -> bytes:
-    return b"" if suffix is None else suffix.encode()

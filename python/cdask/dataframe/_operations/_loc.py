@@ -15,8 +15,9 @@ from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import is_near, literal
 from .._expression._kinds import ScalarBase
 from .._functions._gather import gathered
+from .._functions._level_alignment import has_sorted_index
 from .._functions._mapped import divided
-from .._functions._numbered import placed
+from .._functions._numbered import numbers_of, placed
 from ._dask_collections import is_dask_array
 from ._from_array import column_of
 from ._lazy_array import Array
@@ -89,14 +90,15 @@ def rows_of(rows: Any, key: Any) -> Any:
         return of_periods(rows, key)
     is_logical = _logical.name_of(rows._index_type) is not None
     if is_logical and not pd.api.types.is_list_like(key) and getattr(key, "step", None) in (None, 1):
-        return rows_by_index(rows, key)
+        found = rows_by_index(rows, key)
+        return in_any_order(rows, found, key.start, key.stop) if isinstance(key, slice) else found
     if is_logical or isinstance(rows._index_type, pd.CategoricalDtype):
         key = key if isinstance(key, slice) or pd.api.types.is_list_like(key) else [key]
         return gathered("loc", rows).map_partitions(by_categories, key, meta=rows._example())
     if isinstance(key, slice):
         if key.step is not None and key.step != 1:
             raise NotImplementedError(f"loc[{key}]: a step needs the number of rows before each partition; use loc without it")
-        return rows if key.start is None and key.stop is None else between(rows, key.start, key.stop)
+        return sliced(rows, key.start, key.stop)
     if pd.api.types.is_list_like(key):
         return listed(rows, key)
     if is_large(key):
@@ -116,7 +118,7 @@ def of_periods(rows: Any, key: Any) -> Any:
     dtype = rows._index_type
     if isinstance(key, slice):
         ends = [None if end is None else span_of(end, dtype)[i] for i, end in enumerate((key.start, key.stop))]
-        return between(rows, *ends)
+        return sliced(rows, *ends)
     if pd.api.types.is_list_like(key):
         return listed(rows, plain_labels(key, dtype))
     try:
@@ -169,6 +171,60 @@ def between(rows: Any, first: Any, last: Any) -> Any:
         first, last = in_iso_form(first), in_iso_form(last)
     ends = [None if end is None else label_of(rows, end, TypeError) for end in (first, last)]
     return rows._like(_abi.dk_loc_range(rows._frame, *(_abi.dk_frame() if end is None else end._frame for end in ends)))
+
+
+def sliced(rows: Any, first: Any, last: Any) -> Any:
+    first, last = (computed(end) if isinstance(end, _lifetime.Lazy) else end for end in (first, last))
+    return in_any_order(rows, between(rows, first, last), first, last)
+
+
+def in_any_order(rows: Any, by_value: Any, first: Any, last: Any) -> Any:
+    """pandas' slice has the rows from one end to the other. These are the rows `by_value` only if the index ascends. Several
+    partitions are searched for the ends only if no value is between them: as in Dask, sorted files may come in any order."""
+    if first is None and last is None or has_sorted_index(rows) or _abi.dk_frame_has_row_numbers(rows._frame):
+        return by_value
+    labels = rows.index.to_series()
+    if labels.dtype.kind == "M" and any(isinstance(end, str) for end in (first, last)):  # pandas compares these, too
+        return by_value
+    first, last = index_value(first, labels.dtype, pd.Timedelta), index_value(last, labels.dtype, end_of)
+    is_open = first is None or last is None
+    finds_ends = rows.npartitions == 1 or not is_open and first > last
+    if not (is_open or finds_ends):
+        return by_value
+    descends = labels.is_monotonic_decreasing & ~labels.is_monotonic_increasing
+    mask = either(descends, is_within(labels, last, first), is_within(labels, first, last))
+    if finds_ends:
+        numbers = numbers_of(labels)
+        starts, stops = (numbers if end is None else numbers[is_within(labels, end, end)] for end in (first, last))
+        mask = either(is_one_run(starts) & is_one_run(stops), is_within(numbers, starts.min(), stops.max()), mask)
+    return rows[mask]
+
+
+def index_value(end: Any, dtype: Any, duration_of: Any) -> Any:
+    """A valid end of a slice, as a value that can be compared with the index."""
+    if end is None:
+        return None
+    if isinstance(dtype, pd.PeriodDtype):
+        return pd.Period(ordinal=end, freq=dtype.freq)
+    if dtype.kind == "m" and isinstance(end, str):
+        return duration_of(end)
+    return pd.Timestamp(end) if dtype.kind == "M" else end
+
+
+def is_within(values: Any, least: Any, greatest: Any) -> Any:
+    """None is an open end. Missing values come after all others."""
+    if greatest is None:
+        return ~(values < least).fillna(False)
+    return (values <= greatest if least is None else (values >= least) & (values <= greatest)).fillna(False)
+
+
+def is_one_run(numbers: Any) -> Any:
+    """Whether there are row numbers, and none is left out between them."""
+    return (numbers.size > 0) & (numbers - numbers.min() < numbers.size).all()
+
+
+def either(condition: Any, mask: Any, other: Any) -> Any:
+    return mask & condition | other & ~condition
 
 
 def end_of(text: str) -> pd.Timedelta:

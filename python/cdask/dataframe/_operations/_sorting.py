@@ -264,7 +264,8 @@ class Sorting(Collection):
         if drop:
             return moved(self, lambda own: own._like(_abi.dk_reset_index(own._frame, True)))
         made = moved(rows, lambda own: new_frame(_abi.dk_reset_index(own._frame, False)))
-        return made if names is None else _axes.with_names_of(made._renamed([*called, *self._names()]), self)
+        made = made if names is None else _axes.with_names_of(made._renamed([*called, *self._names()]), self)
+        return _axes.flat_like(made, [rows.to_frame() if is_series else rows])
 
 
 def with_level_columns(rows: Any, positions: set[int], names: list[Any]) -> Any:
