@@ -141,3 +141,28 @@ def test_concat_of_mapped_results_with_any_index(index, npartitions):
     if not table.index.is_unique:
         with pytest.raises(ValueError, match="not unique"):
             dd.concat([same, doubled(df[df.x != 2])], axis=1).compute()
+
+
+def check_repeated_index(expression, index, counts):
+    """`other` is repartitioned to each of `counts` in turn. Without any, it is a pandas series."""
+    table = pd.DataFrame({"x": [5, 1, 4, 2, 6, 3], "y": [1.5, 2.5, 3.5, 4.5, 5.5, 0.5]}, index)
+    df = dd.from_pandas(table, npartitions=2)
+    other = dd.from_pandas(table.y, npartitions=counts[0]) if counts else table.y
+    for count in counts[1:]:
+        other = other.repartition(npartitions=count)
+    made = eval(expression, {"df": df, "other": other, "lib": dd})
+    wanted = eval(expression, {"df": table, "other": table.y, "lib": pd})
+    assert contents(made) == contents(wanted)
+    assert contents(made.loc[index[3]:]) == contents(wanted.loc[index[3]:])
+    with pytest.raises(ValueError, match="duplicate labels|not unique"):
+        eval(expression, {"df": df, "other": other[other != 2.5], "lib": dd}).compute()
+
+
+REPEATED_INDEXES = [[0, 0, 1, 2, 2, 3], list("aabccd"), pd.to_datetime([0, 0, 1, 2, 2, 3], unit="D", utc=True)]
+
+
+@pytest.mark.parametrize("counts", [[1], [3], [3, 2]])
+@pytest.mark.parametrize("index", REPEATED_INDEXES)
+@pytest.mark.parametrize("expression", ["df.assign(z=other)", "df[other > 2]", "df.y.where(df.x > 3, -other)"])
+def test_same_repeated_index_with_other_divisions(expression, index, counts):
+    check_repeated_index(expression, index, counts)

@@ -1,6 +1,7 @@
 """Looks values up in the index of other lazy rows with a left join, so that no task needs all of those."""
 from __future__ import annotations
 
+import contextlib
 from typing import Any, NamedTuple
 
 import pandas as pd
@@ -13,7 +14,7 @@ from .._calls._native import made_of, size_of
 from .._calls._same_rows import columns_of, labelled, named_like, numbered
 from .._expression._builders import assigned, column_of, index_of
 from .._expression._index_levels import level_called, level_names, levels_of
-from .._expression._kinds import SeriesBase
+from .._expression._kinds import RowsBase, SeriesBase
 from .._types._categories import as_values
 from .._types._integers import has_long_integers, numpy_dtype, with_na
 
@@ -59,15 +60,29 @@ def rows_if(condition: Any, rows: Any) -> Any:
     return rows._like(_abi.dk_filter(rows._frame, mask._frame))
 
 
+def partitioned_like(rows: Any, other: Any) -> Any:
+    """`other` in partitions that may have the same index as those of `rows`, which lets it repeat. None: there are none."""
+    if rows.npartitions == 1:
+        return other.repartition(npartitions=1)
+    if rows.known_divisions and other.known_divisions and rows._index_type == other._index_type \
+            and rows.divisions != other.divisions:
+        with contextlib.suppress(ValueError):  # it reaches beyond them
+            return other.repartition(divisions=rows.divisions, force=True)
+    return other if other.npartitions == rows.npartitions else None
+
+
+def lazy_if_index_repeats(rows: Any, other: Any) -> Any:
+    """Each partition of `rows` needs its own part of such a pandas object, where otherwise it looks values up in all of it."""
+    is_pandas = isinstance(other, (pd.Series, pd.DataFrame)) and isinstance(rows, RowsBase)
+    return operand(other) if is_pandas and rows.npartitions > 1 and rows.known_divisions and not other.index.is_unique else other
+
+
 def aligned_lookup(keys: Any, other: Any) -> Lookup | None:
     """lookup() for aligning `other` on an index. None: a join cannot do that, or both are one partition anyway."""
     if max(keys.npartitions, other.npartitions) == 1 or not can_join(keys, other):
         return None
     found = lookup(keys, other)
-    if keys.npartitions not in (1, other.npartitions):  # no partition of the keys can equal the index
-        return found
-    repeated = rows_if(~found.is_unique, other)
-    return found._replace(repeated=repeated if keys.npartitions > 1 else repeated.repartition(npartitions=1))
+    return found._replace(repeated=partitioned_like(keys, rows_if(~found.is_unique, other)))
 
 
 def is_series(thing: Any) -> bool:

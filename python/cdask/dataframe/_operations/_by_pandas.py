@@ -27,7 +27,7 @@ from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
 from .._functions._dispatch import attempt, dispatch
 from .._functions._gather import whole
-from .._functions._lookups import Lookup, MappedByLookup, aligned_lookup, is_series, map_lookup
+from .._functions._lookups import Lookup, MappedByLookup, aligned_lookup, is_series, lazy_if_index_repeats, map_lookup, partitioned_like
 from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._null_bools import MapOfBools, has_bools
@@ -269,14 +269,15 @@ def arguments_to_align(name: str, rows: Any, args: tuple, kwargs: dict[str, Any]
             # Both methods replace the rows that the condition lacks.
             return found._replace(values=found.values.fillna(name == "mask") if is_condition else found.values, found=None)
         all_rows = whole(given, rows.npartitions)
-        return PartitionOrAll(given, all_rows) if given.npartitions == rows.npartitions > 1 else all_rows
+        own = partitioned_like(rows, given) if rows.npartitions > 1 else None
+        return all_rows if own is None else PartitionOrAll(own, all_rows)
 
     return (tuple(needed(one, i == 0) for i, one in enumerate(args)),
             {key: needed(one, key == "cond") for key, one in kwargs.items()})
 
 
 def with_matching_positions(rows: Any, given: Any) -> Any:
-    return matched(rows, given) if is_matched_by_position(rows, given) else given
+    return matched(rows, given) if is_matched_by_position(rows, given) else lazy_if_index_repeats(rows, given)
 
 
 def has_other_rows(rows: Any, given: tuple) -> bool:
