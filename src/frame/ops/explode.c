@@ -10,6 +10,7 @@
 #include "frame/ops/make_table.h"
 #include "frame/ops/date32.h"
 #include "frame/ops/operator.h"
+#include "frame/ops/named_errors.h"
 
 /* ---- the task ---- */
 
@@ -183,7 +184,8 @@ static dk_status emit_explode(struct regroup_job *job)
             int64_t key = keys[job->columns[k]];
             DK_TRY(regroup_push(job, dk_value_int(key < 0 ? next++ : key)));
         }
-        DK_TRY(regroup_add(job, "rows", i, "frame.explode", &job->out[i]));
+        DK_TRY(regroup_add_named(job, "rows", i, "frame.explode",
+                                 names_of_keys(job, 0, 0, regroup->nkeys), &job->out[i]));
     }
     return DK_OK;
 }

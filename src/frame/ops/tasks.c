@@ -1,5 +1,7 @@
 #include "frame/ops/tasks.h"
 
+#include <string.h>
+
 #include "base/error.h"
 #include "frame/exec/group_shuffle.h"
 #include "frame/exec/join_build.h"
@@ -138,7 +140,34 @@ static const struct verified_task functions[] = {
     {"frame.group_quantiles", take_group_quantiles},
 };
 
+static dk_function find_task_function(const char *name)
+{
+    for (size_t i = 0; i < sizeof(functions) / sizeof(*functions); i++)
+        if (strcmp(functions[i].name, name) == 0)
+            return functions[i].function;
+    return NULL;
+}
+
+/* frame.named(arguments..., function, ending) -> the result of that function (named_errors.h). The
+ * arguments come first, because a task releases them by their positions. */
+static dk_status run_named(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                           dk_error *err)
+{
+    bool fits =
+        nargs >= 2 && args[nargs - 2].kind == DK_KIND_TEXT && args[nargs - 1].kind == DK_KIND_TEXT;
+    dk_function function = fits ? find_task_function(dk_value_data(args[nargs - 2], NULL)) : NULL;
+    if (!function)
+        return task_wrong_arguments("frame.named", err);
+    dk_status status = function(task, args, nargs - 2, result, err);
+    if (!err || (status != DK_EINVAL && status != DK_EOVERFLOW))
+        return status;
+    const dk_error cause = *err;
+    return error_set(err, status, "%s%s", cause.message, dk_value_data(args[nargs - 1], NULL));
+}
+
 dk_status rows_register(dk_context *dk, dk_error *err)
 {
+    static const struct verified_task named = {"frame.named", run_named};
+    DK_TRY(verified_tasks_register(dk, &named, 1, err));
     return verified_tasks_register(dk, functions, sizeof(functions) / sizeof(*functions), err);
 }

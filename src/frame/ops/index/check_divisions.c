@@ -8,6 +8,7 @@
 #include "frame/ops/shuffle/exchange_arguments.h"
 #include "frame/ops/shuffle/facts.h"
 #include "frame/persisted.h"
+#include "frame/exec/program_errors.h"
 
 /* When a partition is checked. One that is skipped stays as it was in the earlier run. But
  * persisted rows are from a later one, so nobody may skip them unchecked. */
@@ -52,11 +53,15 @@ dk_status check_index_range(const dk_value *range, dk_table *table, dk_error *er
         return error_nomem(err);
     bool is_within = is_in_range(index, range);
     column_unref(index);
-    return is_within ? DK_OK
-                     : error_set(err, DK_EINVAL,
-                                 "the keys have changed since the divisions were computed, as "
-                                 "timestamps, random numbers or rewritten files do: call persist() "
-                                 "before set_index() or compute_current_divisions()");
+    if (is_within)
+        return DK_OK;
+    const struct origin_names names = origin_names_of_index(table->index_fields);
+    error_set(err, DK_EINVAL,
+              "the keys have changed since the divisions were computed, as "
+              "timestamps, random numbers or rewritten files do: call persist() "
+              "before set_index() or compute_current_divisions()");
+    origin_names_report(&names, err);
+    return DK_EINVAL;
 }
 
 dk_status check_partition(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,

@@ -8,6 +8,7 @@
 #include "frame/ops/join/shuffle_join.h"
 #include "frame/plan/emission.h"
 #include "graph/value.h"
+#include "frame/ops/named_errors.h"
 
 static bool is_right(enum join_how how)
 {
@@ -151,7 +152,8 @@ static dk_status add_checks(struct regroup_job *job, dk_task_id checks[2], size_
         DK_TRY(push_nkeys(job));
         DK_TRY(regroup_push(job, dk_value_bool(side == 0)));
         DK_TRY(push_tables(job, side));
-        DK_TRY(regroup_add(job, "once", side, "frame.once", &checks[(*count)++]));
+        DK_TRY(regroup_add_named(job, "once", side, "frame.once", names_of_keys(job, side, 0, 1),
+                                 &checks[(*count)++]));
     }
     return DK_OK;
 }

@@ -13,6 +13,7 @@
 #include "frame/ops/join/merge.h"
 #include "frame/ops/index/number.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/named_errors.h"
 
 /* What the operator is told beside the parameters of a join. */
 enum {
@@ -33,7 +34,8 @@ static dk_status add_right_side(struct regroup_job *job, dk_task_id *out)
     DK_TRY(regroup_push(job, dk_value_int(has_groups)));
     for (int32_t i = 0; i < job->inputs[1].ntasks; i++)
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[1].tasks[i])));
-    DK_TRY(regroup_add(job, "ascending", 0, "frame.ascending", out));
+    DK_TRY(regroup_add_named(job, "ascending", 0, "frame.ascending",
+                             names_of_keys(job, 1, has_groups, 1), out));
     if (!has_groups)
         return DK_OK;
     DK_TRY(regroup_push(job, dk_value_int(1)));
@@ -55,13 +57,15 @@ dk_status asof_push_search(struct regroup_job *job, dk_value plan)
 
 static dk_status add_nearest(struct regroup_job *job, dk_value plan)
 {
+    bool has_groups = job->regroup->numbers[NEAREST_HAS_GROUPS];
     dk_task_id right = {0};
     DK_TRY(add_right_side(job, &right));
     for (int32_t i = 0; i < job->rows->npartitions; i++) {
         DK_TRY(asof_push_search(job, plan));
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
         DK_TRY(regroup_push(job, dk_value_task(right)));
-        DK_TRY(regroup_add(job, "asof", i, "frame.asof", &job->out[i]));
+        DK_TRY(regroup_add_named(job, "asof", i, "frame.asof", names_of_keys(job, 0, has_groups, 1),
+                                 &job->out[i]));
     }
     return job->regroup->join.labels == LABELS_NUMBERS ? number_partitions(job, job->out) : DK_OK;
 }

@@ -5,6 +5,7 @@
 #include "frame/ops/shuffle/exchange.h"
 #include "frame/ops/shuffle/reread.h"
 #include "frame/plan/shuffle_graph.h"
+#include "frame/ops/named_errors.h"
 
 /* A sampled partition takes four tasks and any other one, which counts where there are thousands.
  * In sorted input, those between two samples fall into one bucket, so the stride stays small. */
@@ -223,8 +224,9 @@ static dk_status add_check(const struct shuffle_join *self, int32_t side, int32_
     DK_TRY(sorted ? regroup_push(job, dk_value_int(1)) : push_side_of_share(self, side, first));
     DK_TRY(regroup_push(job, dk_value_bool(input_of(self, side) == 0)));
     DK_TRY(regroup_push(job, sorted ? dk_value_task(sorted[first]) : dk_value_int(count)));
-    return regroup_add(job, "validate", (int64_t)side * self->ntasks + first,
-                       sorted ? "frame.once" : "frame.check_shares", out);
+    return regroup_add_named(job, "validate", (int64_t)side * self->ntasks + first,
+                             sorted ? "frame.once" : "frame.check_shares",
+                             names_of_keys(job, input_of(self, side), 0, 1), out);
 }
 
 /* Each partition of a sorted result waits for the checks of all, so that head() is refused, too. */
@@ -248,7 +250,13 @@ static dk_status add_checked_join(const struct shuffle_join *self, const char *f
                                   int32_t number)
 {
     DK_TRY(regroup_push_tasks(self->job, &self->check, self->is_sorted && self->join.validates));
-    return regroup_add(self->job, "join", number, function, &self->job->out[number]);
+    const struct regroup *regroup = self->job->regroup;
+    struct origin_names validated = {0};
+    for (int32_t input = 0; input < 2 && !self->is_sorted; input++)
+        if (regroup->join.is_unique[input])
+            origin_names_add(&validated, regroup->inputs[input]->columns[0]);
+    return regroup_add_named(self->job, "join", number, function, validated,
+                             &self->job->out[number]);
 }
 
 static dk_status add_fetching_join(const struct shuffle_join *self, dk_value plan, int32_t number)

@@ -12,6 +12,7 @@
 #include "frame/ops/tasks.h"
 #include "frame/plan/emission.h"
 #include "graph/context.h"
+#include "frame/ops/named_errors.h"
 
 #define KEYS_MAX 2
 
@@ -175,13 +176,15 @@ static dk_status add_checks(struct regroup_job *job, int32_t nkeys, dk_task_id *
         for (int32_t i = 0; i < job->inputs[side].ntasks; i++, count++) {
             DK_TRY(push_check(job, nkeys - 1, side));
             DK_TRY(regroup_push(job, dk_value_task(job->inputs[side].tasks[i])));
-            DK_TRY(regroup_add(job, "check", count, "frame.ascending_ends", &out[count]));
+            DK_TRY(regroup_add_named(job, "check", count, "frame.ascending_ends",
+                                     names_of_keys(job, side, nkeys - 1, 1), &out[count]));
         }
     }
     out += job->inputs[0].ntasks;
     DK_TRY(push_check(job, 0, 1));
     DK_TRY(regroup_push_tasks(job, out, job->inputs[1].ntasks));
-    return regroup_add(job, "ascending", 0, "frame.ascending_ends", out);
+    return regroup_add_named(job, "ascending", 0, "frame.ascending_ends",
+                             names_of_keys(job, 1, nkeys - 1, 1), out);
 }
 
 static dk_status add_edges(struct regroup_job *job, int32_t nkeys, const dk_task_id *right,

@@ -4,6 +4,7 @@
 #include "column/kernels/sort/ordering.h"
 #include "frame/ops/make_table.h"
 #include "frame/ops/operator.h"
+#include "frame/ops/named_errors.h"
 
 /* ---- frame.spread() ---- */
 
@@ -137,7 +138,8 @@ static dk_status emit_spread(struct regroup_job *job)
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[0])));
     for (int32_t i = 0; i < job->ncolumns; i++)
         DK_TRY(regroup_push(job, dk_value_int(job->columns[i])));
-    return regroup_add(job, "spread", 0, "frame.spread", &job->out[0]);
+    return regroup_add_named(job, "spread", 0, "frame.spread",
+                             origin_names_of_index(job->rows->index_fields), &job->out[0]);
 }
 
 static const struct row_operator spread_operator = {

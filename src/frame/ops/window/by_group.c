@@ -83,12 +83,8 @@ static dk_status emit_by_group(struct regroup_job *job)
 {
     if (job->regroup->numbers[SPLITS_GROUPS])
         return emit_with_carries(job, "frame.carried_groups", "frame.group_carry");
-    for (int32_t i = 0; i < job->rows->npartitions; i++) {
-        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[KIND])));
-        DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[AMOUNT])));
-        DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
-        DK_TRY(regroup_add(job, "rows", i, "frame.by_group", &job->out[i]));
-    }
+    for (int32_t i = 0; i < job->rows->npartitions; i++)
+        DK_TRY(add_window_task(job, "rows", i, "frame.by_group", NULL, &job->out[i]));
     return DK_OK;
 }
 

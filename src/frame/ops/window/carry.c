@@ -11,10 +11,25 @@
 #include "frame/ops/operator.h"
 #include "column/nullable.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/named_errors.h"
+#include "frame/expr/origins.h"
 
 /* ---- tasks ---- */
 
-static dk_status add_task(struct regroup_job *job, const char *part, int32_t i,
+/* No other column can fail. */
+static struct origin_names names_of_summed_durations(const struct regroup_job *job)
+{
+    const struct regroup *regroup = job->regroup;
+    struct origin_names names = {0};
+    for (int32_t i = 0; regroup->numbers[0] == CUM_SUM && i < job->ncolumns; i++) {
+        const struct col *input = origin_in_input(regroup, job->columns[i], 0);
+        if (input && type_base(input->type) == DK_DURATION)
+            origin_names_add(&names, input);
+    }
+    return names;
+}
+
+dk_status add_window_task(struct regroup_job *job, const char *part, int32_t i,
                           const char *function, const dk_task_id *carry, dk_task_id *out)
 {
     DK_TRY(regroup_push(job, dk_value_int(job->regroup->numbers[0])));
@@ -22,7 +37,7 @@ static dk_status add_task(struct regroup_job *job, const char *part, int32_t i,
     DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
     if (carry)
         DK_TRY(regroup_push(job, dk_value_task(*carry)));
-    return regroup_add(job, part, i, function, out);
+    return regroup_add_named(job, part, i, function, names_of_summed_durations(job), out);
 }
 
 dk_status emit_with_carries(struct regroup_job *job, const char *compute, const char *hand_on)
@@ -33,9 +48,9 @@ dk_status emit_with_carries(struct regroup_job *job, const char *compute, const 
     for (int32_t k = 0; k < n; k++, carry = next) {
         int32_t i = is_backward ? n - 1 - k : k;
         const dk_task_id *given = k ? &carry : NULL;
-        DK_TRY(add_task(job, "rows", i, compute, given, &job->out[i]));
+        DK_TRY(add_window_task(job, "rows", i, compute, given, &job->out[i]));
         if (k + 1 < n)
-            DK_TRY(add_task(job, "carry", i, hand_on, given, &next));
+            DK_TRY(add_window_task(job, "carry", i, hand_on, given, &next));
     }
     return DK_OK;
 }

@@ -2,6 +2,8 @@
 #ifndef FRAME_OPS_WINDOW_CARRY_H
 #define FRAME_OPS_WINDOW_CARRY_H
 
+#include <cdask/graph.h>
+
 #include "column/kernels/window/carry.h"
 
 /* An enum cumulation, or one of these. They come with an amount: how many missing values are
@@ -19,5 +21,9 @@ struct regroup_job;
  * take these, a partition and, but for the first, a carry. */
 dk_status emit_with_carries(struct regroup_job *job, const char *compute,
                             const char *hand_on) DK_NODISCARD;
+/* Adds one such task, for partition `i`. `carry` may be NULL. */
+dk_status add_window_task(struct regroup_job *job, const char *part, int32_t i,
+                          const char *function, const dk_task_id *carry,
+                          dk_task_id *out) DK_NODISCARD;
 
 #endif

@@ -12,6 +12,7 @@
 #include "frame/ops/cast.h"
 #include "frame/ops/window/neighbours.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/named_errors.h"
 
 /* ---- tasks ---- */
 
@@ -51,7 +52,8 @@ static dk_status emit_windows(struct regroup_job *job, dk_task_id *before, dk_ta
         DK_TRY(regroup_push(job, dk_value_task(job->inputs[0].tasks[i])));
         DK_TRY(push_neighbour(job, nbefore && i > 0, &before[i]));
         DK_TRY(push_neighbour(job, nbehind && i + 1 < n, &behind[i]));
-        DK_TRY(regroup_add(job, "rows", i, "frame.rolling", &job->out[i]));
+        DK_TRY(regroup_add_named(job, "rows", i, "frame.rolling",
+                                 names_of_keys(job, 0, 0, window.is_time), &job->out[i]));
     }
     return DK_OK;
 }
