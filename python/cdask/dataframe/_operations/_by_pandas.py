@@ -27,7 +27,15 @@ from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
 from .._functions._dispatch import attempt, dispatch
 from .._functions._gather import whole
-from .._functions._lookups import Lookup, MappedByLookup, aligned_lookup, is_series, lazy_if_index_repeats, map_lookup, partitioned_like
+from .._functions._lookups import (
+    Lookup,
+    MappedByLookup,
+    aligned_lookup,
+    is_series,
+    lazy_if_index_repeats,
+    map_lookup,
+    partitioned_like,
+)
 from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._null_bools import MapOfBools, has_bools
