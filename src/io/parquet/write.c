@@ -324,7 +324,8 @@ static dk_status store_column(struct parquet_columns *columns, int32_t i, dk_err
     column->storage.physical = parquet_physical_of(columns->views[i].type);
     if (column->nested)
         return store_nested(columns, i, err);
-    return column->logical ? parquet_store_logical(columns, i, err) : DK_OK;
+    dk_status status = column->logical ? parquet_store_logical(columns, i, err) : DK_OK;
+    return parquet_explain_misfit(column, status, err);
 }
 
 /* Begins with a table; there is something to clean up also on failure. */

@@ -17,6 +17,8 @@ dk_status parquet_explain_misfit(const struct parquet_out_column *column, dk_sta
                      "to_parquet: a dataset has one schema; convert column '%s' to the type of the "
                      "old files, or write a new dataset",
                      column->name);
+    else if (status == DK_ETYPE || status == DK_EOVERFLOW || status == DK_EINVAL)
+        error_prefix(err, "column '%s'", column->name);
     return status;
 }
 

@@ -20,7 +20,8 @@
  * Errors: DK_ETYPE, DK_EPARSE, DK_ENOMEM. */
 dk_status parquet_store_like(struct parquet_columns *columns, struct word schema,
                              dk_error *err) DK_NODISCARD;
-/* Adds what the user has to know to a DK_ETYPE of such a column. Returns `status`. */
+/* Names the column in an error of its values, with advice where an old type does not fit them.
+ * Returns `status`. */
 dk_status parquet_explain_misfit(const struct parquet_out_column *column, dk_status status,
                                  dk_error *err) DK_NODISCARD;
 
