@@ -134,12 +134,6 @@ static inline dk_status number_words(struct text_index *index, struct text_words
     }
 }
 
-dk_status text_index_number(struct text_index *index, const char *bytes, size_t nbytes,
-                            uint32_t *out)
-{
-    return number_words(index, text_words_of(bytes, nbytes), bytes, nbytes, out);
-}
-
 /* Short texts are read as 16 bytes, where the pool has so many, and what lies behind them is cut
  * off. */
 void text_words_read(const struct view *texts, int64_t start, int64_t n, struct text_words *words)

@@ -67,10 +67,8 @@ dk_status text_index_init(struct text_index *index, struct memory *memory) DK_NO
 void text_index_deinit(struct text_index *index);
 /* Makes room for so many texts. */
 dk_status text_index_reserve(struct text_index *index, uint32_t ntexts) DK_NODISCARD;
-/* Errors of both: DK_ENOMEM, DK_EOVERFLOW (too many texts). */
-dk_status text_index_number(struct text_index *index, const char *bytes, size_t nbytes,
-                            uint32_t *out) DK_NODISCARD;
-/* The same for a few hundred `rows` of `texts`, none of which is null. */
+/* Numbers a few hundred `rows` of `texts`, none of which is null.
+ * Errors: DK_ENOMEM, DK_EOVERFLOW (too many texts). */
 dk_status text_index_number_rows(struct text_index *index, const struct view *texts,
                                  const int32_t *rows, int64_t nrows,
                                  uint32_t *numbers) DK_NODISCARD;
