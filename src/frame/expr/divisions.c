@@ -6,8 +6,6 @@
 #include "frame/ops/operator.h"
 #include "frame/expr/unset.h"
 
-#include <string.h>
-
 /* The rows that have the partitions and labels of `rows`: filters keep both, and so does what works
  * row by row. */
 static const struct rowset *partitioned_rows(const struct rowset *rows)
@@ -40,8 +38,7 @@ dk_status dk_frame_divisions(dk_frame frame, dk_table **out, dk_error *err)
 /* The same rows where all divisions are labels: more partitions may begin between them. */
 static const struct rowset *rows_before_repartition(const struct rowset *rows)
 {
-    while (rows->kind == ROWS_REGROUPED &&
-           strcmp(rows->regroup->operator->name, "repartition") == 0)
+    while (rows->kind == ROWS_REGROUPED && rows->regroup->operator->repartitions)
         rows = partitioned_rows(rows->regroup->inputs[0]->rows);
     return rows;
 }

@@ -1,13 +1,12 @@
 /* Which indexes only count the rows. Other libraries would take such an index for data. */
 #include "frame/expr/row_numbers.h"
 
-#include <string.h>
-
 #include <cdask/snapshot.h>
 
 #include "frame/expr/unset.h"
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/repartition/partitions.h"
+#include "frame/ops/repartition/pieces.h"
 #include "frame/optimize/dag.h"
 #include "frame/optimize/node_map.h"
 #include "frame/optimize/required.h"
@@ -106,14 +105,13 @@ static bool partitions_count_rows(const struct source *source)
 static bool operator_keeps_labels(const struct rowset *rows)
 {
     enum operator_kind kind = operator_kind_of(rows);
-    const char *name = rows->regroup->operator->name;
-    if (strcmp(name, "set_index") == 0)
+    if (rows->regroup->operator->sets_index)
         return false;
     if (chooses_partitions(rows)) /* later ones would not begin with 0 */
         return chooses_first_partitions(rows);
     return rows->is_beside || checks_divisions(rows) || kind == OPERATOR_CONCAT ||
            kind == OPERATOR_MATERIALIZE || kind == OPERATOR_LIMIT ||
-           strcmp(name, "repartition") == 0 || strcmp(name, "pieces") == 0;
+           rows->regroup->operator->repartitions || pieces_of(rows);
 }
 
 /* from_map() and from_delayed() map partitions of one row each. Without `meta`, their example is

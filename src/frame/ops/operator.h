@@ -57,6 +57,7 @@ struct row_operator {
     bool adds_nulls;   /* it makes cells for which no input has a row */
     bool is_left_join; /* though a barrier: a row may have no match in the second input */
     bool sets_index;   /* to its first key, if it has one */
+    bool repartitions; /* it has the rows of its input, in other partitions */
     enum partition_listing listing;
     size_t nhead; /* how many numbers come before the listed partitions */
     enum operator_kind kind;

@@ -69,6 +69,7 @@ static dk_status emit_repartition(struct regroup_job *job)
 
 const struct row_operator repartition_into_operator = {
     .name = "repartition",
+    .repartitions = true,
     .passes_columns = true,
     .emit = emit_repartition,
 };

@@ -74,6 +74,7 @@ static dk_status emit_partitions(struct regroup_job *job)
 
 static const struct row_operator repartition_operator = {
     .name = "repartition",
+    .repartitions = true,
     .passes_columns = true,
     .emit = emit_partitions,
 };

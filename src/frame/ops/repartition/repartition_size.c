@@ -52,6 +52,7 @@ static dk_status emit_pieces(struct regroup_job *job)
 
 static const struct row_operator size_operator = {
     .name = "repartition",
+    .repartitions = true,
     .passes_columns = true,
     .emit = emit_pieces,
 };

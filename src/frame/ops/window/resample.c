@@ -248,8 +248,8 @@ static bool has_exact_ends(const struct rowset *rows)
 {
     while (rows->is_beside)
         rows = rows->left;
-    return rows->kind == ROWS_SOURCE || (rows->kind == ROWS_REGROUPED &&
-                                         strcmp(rows->regroup->operator->name, "set_index") == 0);
+    return rows->kind == ROWS_SOURCE ||
+           (rows->kind == ROWS_REGROUPED && rows->regroup->operator->sets_index);
 }
 
 /* The first and the last of the divisions, as a series. */
