@@ -14,6 +14,7 @@ from ..._conversion import _labels
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import indexed_by, levels_of
 from .._expression._kinds import new_series
+from .._functions._dispatch import dispatch
 from .._functions._mapped import Overlapped, with_neighbours
 from .._functions._rowwise import rowwise
 from .._operations._bins import offset_of
@@ -44,9 +45,8 @@ def windows(groups: Any, function: Called) -> Any:
     if not columns:
         return None
     rows = SortedGroups(groups, columns)
-    made = natively(rows, kind, window, name, given, named) if len(function.calls) == 2 else None
-    if made is None and kind != "expanding":
-        made = by_pandas(rows, function, window, example)
+    made = dispatch(lambda: natively(rows, kind, window, name, given, named) if len(function.calls) == 2 else None,
+                    lambda: None if kind == "expanding" else by_pandas(rows, function, window, example))
     return None if made is None else rows.finished(made)
 
 

@@ -14,6 +14,7 @@ import pandas as pd
 
 from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._arguments import NO_ROWS, operand
+from .._functions._dispatch import dispatch
 from .._functions._rowwise import rowwise
 from .._support._in_place import become
 from ._ufuncs import native_ufunc
@@ -78,12 +79,7 @@ class Foreign(DaskCollection):
             raise TypeError(f"numpy's {function.__name__}.{method}() needs all rows at once: compute() first")
         if "out" in options or not all(fits_rows(one, inputs) for one in inputs):
             raise TypeError(f"cannot apply numpy's {function.__name__} to a lazy object and an array{NO_ROWS}")
-        if not options and (made := native_ufunc(function, inputs)) is not None:
-            return made
-        lazies = [operand(one) if isinstance(one, (pd.DataFrame, pd.Series)) else one for one in inputs]
-        if function.nout > 1:
-            return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
-        return rowwise(function, *lazies, **options)
+        return dispatch(lambda: None if options else native_ufunc(function, inputs), lambda: by_numpy(function, inputs, options))
 
 
 def stored_in(target: Any, result: Any) -> Any:
@@ -94,6 +90,13 @@ def stored_in(target: Any, result: Any) -> Any:
         raise ValueError(f"out= has {len(target.columns)} columns, and the result has {len(result.columns)}")
     become(target, result)
     return target
+
+
+def by_numpy(function: np.ufunc, inputs: tuple[Any, ...], options: dict[str, Any]) -> Any:
+    lazies = [operand(one) if isinstance(one, (pd.DataFrame, pd.Series)) else one for one in inputs]
+    if function.nout > 1:
+        return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
+    return rowwise(function, *lazies, **options)
 
 
 class Output:

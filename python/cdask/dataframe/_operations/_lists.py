@@ -58,14 +58,15 @@ def found_natively(texts: Any, pat: Any, flags: Any) -> Any:
 def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> Any:
     """The column of lists that a method of texts gives."""
     name = method.__name__
-    if name == "findall":
-        made = found_natively(texts, *args, **kwargs)
-    else:
-        made = cut_natively(f"str.{name}", texts, name, args[0], kwargs["n"], kwargs.get("regex"))
-    if made is None:
-        made = rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs)
-    else:
-        made = with_suffix(made, _nested.PYTHON)
+
+    def native() -> Any:
+        if name == "findall":
+            found = found_natively(texts, *args, **kwargs)
+        else:
+            found = cut_natively(f"str.{name}", texts, name, args[0], kwargs["n"], kwargs.get("regex"))
+        return None if found is None else with_suffix(found, _nested.PYTHON)
+
+    made = dispatch(native, lambda: rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs))
     made._cut = texts, method, args, kwargs
     return made
 
