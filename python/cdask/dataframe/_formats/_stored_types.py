@@ -10,6 +10,7 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.compute as pc
 
+from ..._conversion._nested import is_list
 from ._file_metadata import parquet_schemas
 from ._given_schema import as_field, as_optional
 from ._listing import PARQUET_ENDINGS, list_files
@@ -17,10 +18,6 @@ from ._storage import is_url
 
 # Within each, the values of nested columns lose their width.
 FAMILIES = (pa.types.is_integer, pa.types.is_floating, pa.types.is_date)
-
-
-def is_list(of: pa.DataType) -> bool:
-    return pa.types.is_list(of) or pa.types.is_large_list(of) or pa.types.is_fixed_size_list(of)
 
 
 def is_uuid(of: pa.DataType) -> bool:

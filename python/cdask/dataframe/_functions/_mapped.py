@@ -336,17 +336,16 @@ def neighbours(rows: Any, width: Any, sign: int) -> Any:
 
 
 def with_neighbours(function: Callable, rows: Any, before: Any, after: Any, meta: Any, build: Any, around: Any = None,
-                    others: Sequence[Any] = (), calls_user: bool = False) -> Any:
+                    calls_user: bool = False) -> Any:
     """function(partition, rows before it, rows behind it) of every partition. `build` is dk_map_rows if the result has the
-    same rows. `around`: the rows with the labels that tell what is before and behind; None: their own. Behind these come the same
-    three of each of the `others`."""
-    mapping = overlapping(function, rows, before, after, build, around, others)
+    same rows. `around`: the rows with the labels that tell what is before and behind; None: their own."""
+    mapping = overlapping(function, rows, before, after, build, around)
     return mapping.run_by(Typed(once(mapping.call, mapping.nslots) if calls_user else mapping.call, meta), meta)
 
 
 def overlapping(function: Callable, rows: Any, before: Any, after: Any, build: Any, around: Any = None,
                 others: Sequence[Any] = ()) -> Mapping:
-    """The calls that with_neighbours() makes."""
+    """The calls that with_neighbours() makes. After its three arguments come the same three of each of the `others`."""
     call = _tasks.Call(function, tuple(map(_tasks.Slot, range(3 + 3 * len(others)))), {}, True)
     if isinstance(function, Overlapped):  # whose function is the user's
         converts = [one._received for one in (rows, *others) for _ in range(3)]

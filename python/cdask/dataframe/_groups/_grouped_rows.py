@@ -344,19 +344,19 @@ def together(groups: Any) -> tuple[DataFrame, int]:
     return side_by_side(columns, map(str, range(len(columns)))), len(labels)
 
 
-def gathered(groups: Any, is_sorted: bool, in_order: bool = False, drops_missing: bool = False) -> tuple[DataFrame, int]:
+def gathered(groups: Any, is_sorted: bool, in_order: bool = False) -> tuple[DataFrame, int]:
     """The same with the rows of each group in one partition and in their order. They are sorted by key, or labelled with where
-    they were. `in_order`: all rows are as they come, in one partition. `drops_missing`: rows without a key are going to be left
-    out, so that they may be anywhere."""
+    they were. `in_order`: all rows are as they come, in one partition."""
     rows, nlevels = together(groups)
     if in_order:
         tell_of_gathering("groupby", rows)
         return rows.repartition(npartitions=1), nlevels
-    return shuffled(rows, groups._keys, is_sorted, drops_missing), nlevels
+    return shuffled(rows, groups._keys, is_sorted, drops_missing=False), nlevels
 
 
 def shuffled(rows: Any, keys: list[Any], is_sorted: bool, drops_missing: bool) -> DataFrame:
-    """`rows` with those of equal `keys` in one partition, as gathered() has them."""
+    """`rows` with those of equal `keys` in one partition, as gathered() has them. `drops_missing`: rows without a key are
+    going to be left out, so that they may be anywhere."""
     if drops_missing and len(keys) == 1 and getattr(keys[0].dtype, "kind", "O") in "iumM":
         return new_frame(_abi.dk_gather_groups(rows._frame, keys[0]._frame, is_sorted))
     key = row_key_of(keys)
