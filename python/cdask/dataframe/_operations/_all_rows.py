@@ -104,7 +104,7 @@ def columns_with_values(rows: Any, how: str = "any", thresh: int | None = None, 
 
 def without_missing(rows: Any, *, axis: Any = 0, ignore_index: bool = False, **kwargs: Any) -> Any:
     """dropna(ignore_index=True) numbers the rows over all partitions, and dropna(axis=1) looks now which columns stay."""
-    if axis in (1, "columns") and hasattr(rows, "columns"):
+    if axis in (1, "columns") and rows.ndim == 2:
         made = columns_with_values(rows, **kwargs)
         return made.reset_index(drop=True) if ignore_index else made
     return rows.dropna(**kwargs).reset_index(drop=True) if ignore_index else None

@@ -82,7 +82,7 @@ class Value:
 
     def __getitem__(self, key: Any) -> Any:
         rows, label = self._rows, key
-        if hasattr(rows, "columns"):
+        if rows.ndim == 2:
             if not isinstance(key, tuple) or len(key) != 2:
                 raise ValueError("selecting a value of a dataframe needs a row and a column, as in df.at[3, 'x'] or df.iat[3, 0]")
             label, name = key
@@ -207,7 +207,7 @@ class Axes(Collection):
             index = [index.get(name, name) if isinstance(index, Mapping) else index(name) for name in level_names(rows)]
         if mapper is not NOT_GIVEN:
             index, columns = (index, mapper) if axis in (1, "columns") else (mapper, columns)
-        if not hasattr(rows, "columns"):
+        if rows.ndim == 1:
             return rows if index is NOT_GIVEN else rows.to_frame("0").rename_axis(index)["0"].rename(rows.name)
         made = rows if columns is NOT_GIVEN else _axes.with_names(rows, pd.DataFrame(columns=rows.columns).rename_axis(
             columns=columns).columns.names)

@@ -91,7 +91,7 @@ class Distinct(Collection):
         Series of bools
         """
         rows = self._with_unified(subset)
-        if hasattr(rows, "columns"):
+        if rows.ndim == 2:
             return new_series(_abi.dk_duplicated(rows._frame, self._compared(subset), kept(keep, KEEP)))
         if isinstance(subset, (str, bool)) and subset in KEEP:  # pandas' series have no `subset`
             subset, keep = None, subset
@@ -100,15 +100,15 @@ class Distinct(Collection):
     def _with_unified(self, subset: Any) -> Any:
         """These rows, where equal Python objects in the compared columns are the same."""
         rows: Any = self
-        if not hasattr(rows, "columns"):
+        if rows.ndim == 1:
             return as_key(rows)
         names = _labels.listed(subset, self)
         return rows._assigned({name: as_key(rows[name]) for name, of in zip(rows._names(), rows._types())
                                if _carried.is_pickled(of) and (not names or name in names)})
 
-    def _compared(self, subset: Any) -> Any:
+    def _compared(self: Any, subset: Any) -> Any:
         names = _labels.listed(subset, self)
-        if names and not hasattr(self, "columns"):
+        if names and self.ndim == 1:
             raise TypeError("a series got an unexpected keyword argument 'subset': it has no columns to choose from")
         return label_list(checked(self, names))
 

@@ -69,7 +69,7 @@ def compute_current_divisions(self: Any, col: str | None = None, set_divisions: 
 
 def labelled_again(rows: Any) -> Any:
     """The same rows, sorted by the index, with divisions."""
-    if hasattr(rows, "columns"):
+    if rows.ndim == 2:
         return rows.set_index(rows.index)
     return labelled_again(rows.to_frame("0"))["0"].rename(rows.name)
 

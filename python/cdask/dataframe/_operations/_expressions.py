@@ -36,7 +36,7 @@ def native_method(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str,
 
 
 def dropna(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    known = {"axis", "how", "ignore_index", *(("subset", "thresh") if hasattr(rows, "columns") else ())}
+    known = {"axis", "how", "ignore_index", *(("subset", "thresh") if rows.ndim == 2 else ())}
     if args or set(kwargs) - known or kwargs.get("axis", 0) not in (0, "index") or type(rows).__name__ == "Index":
         return None
     how, thresh, subset = kwargs.get("how", "any"), kwargs.get("thresh", 1), kwargs.get("subset")

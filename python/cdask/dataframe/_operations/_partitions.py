@@ -71,7 +71,7 @@ class Partitioned(Collection):
         """The index. See :class:`Index`."""
         if _abi.dk_frame_index_nlevels(self._frame) > 1:
             rows: Any = self
-            rows = rows if hasattr(rows, "columns") else rows.to_frame()
+            rows = rows if rows.ndim == 2 else rows.to_frame()
             return new_collection("multi-index", _abi.dk_select(rows._frame, name_list([])))
         labels = new_collection("index", _abi.dk_index(self._frame))
         labels._owner = self
@@ -80,7 +80,7 @@ class Partitioned(Collection):
     @index.setter
     def index(self, labels: Any) -> None:
         rows: Any = self
-        if hasattr(rows, "columns"):
+        if rows.ndim == 2:
             rows._handle = rows.set_axis(labels)._handle
         else:
             rows._handle = rows.to_frame("0").set_axis(labels)["0"].rename(rows.name)._handle

@@ -120,7 +120,7 @@ def by_place(rows: Any, place: Any) -> Any:
             raise TypeError(f"iloc[{shown(place)}]: positions are integers; loc selects rows by index value")
         return rows_at(rows, place)
     if isinstance(place, (int, np.integer)) and not isinstance(place, bool):
-        if not hasattr(rows, "columns"):
+        if rows.ndim == 1:
             return value_at(rows, int(place))
         end = f"head({place + 1}).iloc[{place}]" if place >= 0 else f"tail({-place}).iloc[{place}]"
         raise NotImplementedError(f"iloc[{place}]: a single row is not a lazy object; use {end} instead")

@@ -13,6 +13,7 @@ from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import operand
 from .._calls._native import made_of, signature
 from .._calls._stored_values import class_stored_as, stored_members, stored_value
+from .._expression._builders import column_of
 from .._functions._rowwise import or_of_real_rows
 from .._support._exact_results import EXACT_IN_FLOAT
 
@@ -22,7 +23,7 @@ NOT_GIVEN = pd.api.extensions.no_default
 
 def replaced(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """rows.replace(*args, **kwargs); None: only pandas has these arguments, or a column would get another type."""
-    is_frame = hasattr(rows, "columns")
+    is_frame = rows.ndim == 2
     try:
         given = signature(pd.Series.replace).bind(rows, *args, **kwargs).arguments
         old, new = given["to_replace"], given.get("value", NOT_GIVEN)
@@ -31,7 +32,8 @@ def replaced(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         pairs = pairs_by_column(rows._names(), old, new, native_pairs) if is_frame else {rows.name: native_pairs(old, new)}
         if not is_frame:
             return replaced_in(rows, pairs[rows.name])
-        return rows._assigned({name: replaced_in(rows[name], pairs[name]) for name in rows._names() if name in pairs})
+        return rows._assigned({name: replaced_in(column_of(rows, name), pairs[name])
+                               for name in rows._names() if name in pairs})
     except (TypeError, ValueError, KeyError, OverflowError):
         return None
 

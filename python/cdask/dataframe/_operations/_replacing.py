@@ -64,7 +64,7 @@ def values_for(names: list[Any], value: Any) -> list[Any]:
 
 def put(rows: Any, key: Any, value: Any) -> Any:
     """`rows` as it is after rows.loc[key] = value."""
-    if not hasattr(rows, "columns"):
+    if rows.ndim == 1:
         condition = condition_of(rows, key)
         return rows.mask(rows.isna() | rows.notna(), value) if condition is None else replaced(rows, condition, value)
     where, names = key if isinstance(key, tuple) else (key, slice(None))

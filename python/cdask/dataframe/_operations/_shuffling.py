@@ -55,7 +55,7 @@ def shuffle(self: Any, on: Any = None, ignore_index: bool = False, npartitions: 
     if npartitions is not None and npartitions > self.npartitions:
         if not isinstance(on, Collection):
             return self.repartition(npartitions=npartitions).shuffle(on, on_index=on_index)
-        if hasattr(self, "columns") and not hasattr(on, "columns"):  # the key goes with its rows
+        if self.ndim == 2 and not hasattr(on, "columns"):  # the key goes with its rows
             return self._assigned({KEY: on}).shuffle(KEY, npartitions=npartitions).drop(columns=KEY)
     if hasattr(on, "columns"):
         on = [on[name] for name in on.columns]

@@ -20,7 +20,7 @@ class Timed(Collection):
         rows: Any = self
         if axis in (1, "columns") and rows.ndim == 2:
             return rows.set_axis(getattr(rows.columns, method)(*args), axis=1)
-        if not hasattr(rows, "columns"):
+        if rows.ndim == 1:
             return rows.to_frame("0")._with_times(method, args, 0, level)["0"].rename(rows.name)
         if level is not None and len(levels := levels_of(rows)) > 1:
             at = level_position(rows, level)
@@ -143,7 +143,7 @@ class Timed(Collection):
         Same type as the caller
         """
         rows: Any = self
-        if not hasattr(rows, "columns"):
+        if rows.ndim == 1:
             return rows.to_frame("0").asfreq(freq, method, how, normalize, fill_value)["0"].rename(rows.name)
         first, last = rows.index.min().compute(), rows.index.max().compute()
         times = pd.date_range(first, last, freq=freq, name=rows.index.name, unit=first.unit)

@@ -76,7 +76,7 @@ def number_of_rows(method: str, periods: Any) -> int:
 
 def filled(rows: Any, moved: Any, periods: int, value: Any) -> Any:
     """What shift() gave, with `value` where nothing came in. Integers stay integers, and keep all digits."""
-    if hasattr(rows, "columns"):
+    if rows.ndim == 2:
         return rows._assigned({name: filled(rows[name], moved[name], periods, value) for name in rows._names()})
     is_outside = rows.isna().shift(periods).isna()
     if rows.dtype.kind not in "iu" or not isinstance(value, int):
@@ -139,10 +139,10 @@ def cumulation(name: str) -> Callable:
         # From the first missing value on, all are missing.
         return made if skipna else made.where(rows.isna().astype("int64").cumsum() == 0)
 
-    def method(self: TimeSeries, axis: Any = 0, skipna: bool = True, **others: Any) -> Any:
+    def method(self: Any, axis: Any = 0, skipna: bool = True, **others: Any) -> Any:
         rows = numbers_of(self, others.pop("numeric_only", False))
         refuse(name, others, out=(None,), dtype=(None,))
-        if axis in (1, "columns") and hasattr(self, "columns"):
+        if axis in (1, "columns") and self.ndim == 2:
             return of_rows(name, rows, skipna=skipna)
         refuse(name, {"axis": axis}, axis=AXES)
         return by_column(rows, lambda some: native(some, skipna),
