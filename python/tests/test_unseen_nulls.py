@@ -125,3 +125,11 @@ def test_narrow_quotients():
 def test_the_sum_of_an_empty_bin_is_zero():
     table = pa.table({"t": pd.to_datetime(["2030-01-01", "2030-01-01", "2030-01-03"]), "n": [1, None, 2]})
     assert dd.from_arrow(table).set_index("t").n.resample("1D").sum().compute().tolist() == [1, 0, 2]
+
+
+@pytest.mark.filterwarnings("error::UserWarning")
+def test_pandas_does_not_check_integers_that_are_known_to_have_no_nulls():
+    rows = pd.DataFrame({"a": [LARGE, 1], "b": [LARGE, 2]})
+    df = dd.from_pandas(rows, npartitions=1)
+    assert df.sum(axis=1).compute().tolist() == rows.sum(axis=1).tolist()
+    assert df.a.add(df.b, fill_value=0).compute().tolist() == rows.a.add(rows.b, fill_value=0).tolist()

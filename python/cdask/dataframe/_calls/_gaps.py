@@ -101,12 +101,6 @@ def as_floats(lazy: Any) -> Any:
     return with_gaps_as(lazy, INTEGERS, _abi.DK_FLOAT64)
 
 
-def may_get_gaps(column: Any) -> bool:
-    """Whether only computing shows if its integers have missing values. Operators watch such a column for overflows."""
-    plain, watched = (column._like(called(name, column, column)) for name in ("mul", "widened.mul"))
-    return bool(plain._frame.expression != watched._frame.expression)
-
-
 def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = None) -> Any:
     """`totals`, the result of the cumulative method `name` of `terms`, which fail where integers with gaps have wrapped around.
     They are accumulated within `groups`, if given."""
@@ -116,7 +110,7 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
     if names and totals.ndim == 2:
         return assigned(totals, {key: checked_totals(column_of(totals, key), column_of(terms, key), name, groups)
                                  for key in names})
-    if not names or not (has_gaps(terms) or may_get_gaps(terms)):
+    if not names:
         return totals
     if name == "cumsum":  # subtracting the last term from a sum that has wrapped around overflows, too
         prefix = "checked_" if has_gaps(terms) else "widened."
@@ -130,6 +124,5 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
 def places_with_gaps(thing: Any) -> dict[int, bool]:
     """The positions of an operand's integer columns that may have gaps, each with whether that is known."""
     kinds = thing._kinds() if isinstance(thing, (FrameBase, SeriesBase)) else []
-    names = thing._names() if kinds else []
     return {i: has_gaps(thing, i) for i, kind in enumerate(kinds)
-            if kind in INTEGERS and (has_gaps(thing, i) or may_get_gaps(column_of(thing, names[i])))}
+            if kind in INTEGERS and _abi.dk_frame_column_nulls(thing._frame, i) != _abi.DK_NULLS_NONE}
