@@ -109,8 +109,8 @@ static dk_status put_view(struct writer *out, struct pieces *pieces, const struc
 static dk_status put_column(struct writer *out, struct pieces *pieces, const struct column *column)
 {
     const char *nested = column_nested_name(column);
-    unsigned type = (unsigned)column_logical_type(column);
-    writer_u32(out, nested ? type | (unsigned)column->view.type : type);
+    dk_type type = column_logical_type(column);
+    writer_u32(out, (uint32_t)(nested ? nested_type_with_layout(type, column->view.type) : type));
     if (nested)
         writer_text(out, nested);
     return put_view(out, pieces, &column->view);

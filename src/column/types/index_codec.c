@@ -11,7 +11,7 @@ static void encode_level(const struct level *level, struct text *text)
 {
     text_putc(text, (char)('a' + type_base(level->type)));
     if (type_base(level->type) != level->type)
-        text_printf(text, "+%u+", (unsigned)level->type >> 8);
+        text_printf(text, "+%u+", type_above_base(level->type));
     if (level->parameters)
         text_printf(text, "[%zu]%s", strlen(level->parameters), level->parameters);
     if (level->name)
@@ -76,7 +76,7 @@ static bool read_level(const char **at, struct encoded_level *out)
     size_t more = 0;
     if (base > 0xff || (take_byte(at, '+') && !read_number(at, '+', &more)))
         return false;
-    *out = (struct encoded_level){.type = (dk_type)(base | (unsigned)more << 8)};
+    *out = (struct encoded_level){.type = TYPE_OF_PARTS(base, more)};
     dk_type storage = type_plain(out->type);
     if (!type_is_valid(storage) && !type_is_fixed16(storage))
         return false;

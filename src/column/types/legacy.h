@@ -19,6 +19,14 @@ static inline dk_type type_base(dk_type type)
     return (dk_type)((unsigned)type & 0xff);
 }
 
+/* Encodings in strings have the base as a letter, and the other bits as this number. */
+static inline unsigned type_above_base(dk_type type)
+{
+    return (unsigned)type >> 8;
+}
+
+#define TYPE_OF_PARTS(base, above) ((dk_type)((unsigned)(base) | (unsigned)(above) << 8))
+
 /* Layouts that the public API has no types for. Like the unit of a time each is a mark above a
  * base: the one that the API reports. Lists and structs are in children.h, the others in fixed16.h.
  */
@@ -61,6 +69,9 @@ static inline dk_type time_type(dk_type base, enum time_unit unit, int32_t zone)
 {
     return (dk_type)((unsigned)base | (unsigned)unit << 8 | (unsigned)zone << 16);
 }
+
+/* The same without a zone, as a constant. */
+#define TIME_TYPE(base, unit) TYPE_OF_PARTS(base, unit)
 
 /* ---- marks (nullable.h) ---- */
 
@@ -239,6 +250,12 @@ dk_type type_narrowed(dk_type type);
 static inline bool type_is_nested(dk_type type)
 {
     return ((unsigned)type & ~(NUMBER_MASK << 16 | CONTAINER)) == (unsigned)NESTED_TYPE;
+}
+
+/* A nested type with the mark of the layout in which a column stores it. */
+static inline dk_type nested_type_with_layout(dk_type type, dk_type storage)
+{
+    return (dk_type)((unsigned)type | (unsigned)storage);
 }
 
 /* Any objects, or those of an extension type. */

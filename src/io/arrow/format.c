@@ -6,7 +6,6 @@
 
 #define SECOND INT64_C(1000000000)
 /* time_type() for tables. */
-#define TIME_TYPE(base, unit) (dk_type)((unsigned)(base) | (unsigned)(unit) << 8)
 
 static const struct {
     const char *text;

@@ -17,7 +17,7 @@
 /* Writes what stands before the row keys of such values. */
 static size_t write_head(dk_type type, char head[HEAD_MAX])
 {
-    unsigned more = (unsigned)type >> 8;
+    unsigned more = type_above_base(type);
     int n = more ? snprintf(head, HEAD_MAX, "%c%c+%u:", WORD_MARK,
                             (char)('a' + (int)type_base(type)), more)
                  : snprintf(head, HEAD_MAX, "%c%c:", WORD_MARK, (char)('a' + (int)type));
@@ -34,7 +34,7 @@ static dk_type read_head(struct word word, size_t *begin)
     if (word.bytes[at] == '+')
         for (at++; at < word.nbytes && word.bytes[at] >= '0' && word.bytes[at] <= '9'; at++)
             more = (10 * more + (unsigned)(word.bytes[at] - '0')) & 0xffffff;
-    dk_type type = (dk_type)((unsigned)(word.bytes[1] - 'a') | more << 8);
+    dk_type type = TYPE_OF_PARTS(word.bytes[1] - 'a', more);
     if (at >= word.nbytes || word.bytes[at] != ':' || !type_is_valid(type_plain(type)) ||
         type_base(type) == DK_TEXT || type_base(type) == DK_CATEGORY)
         return DK_TEXT;
