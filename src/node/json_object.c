@@ -48,7 +48,7 @@ static struct wire_value unquoted_value(const char *word)
     long long integer = strtoll(word, &end, 10);
     if (end != word && !*end && !errno)
         return wire_int(integer);
-    return strcmp(word, "null") == 0 ? wire_nil() : wire_bool(strcmp(word, "false") != 0);
+    return strcmp(word, "null") == 0 ? wire_nil() : wire_text(word);
 }
 
 static dk_status read_scalar(struct reader *reader, struct wire_value *out)

@@ -39,8 +39,33 @@ static void test_objects(void **state)
     fail_each_allocation(read_objects);
 }
 
+/* Proves that bodies are understood as shells, editors and Python's str() write them. */
+static void test_lenient_bodies(void **state)
+{
+    (void)state;
+    static const char utf16[] = {'\xff', '\xfe', '{', 0, '"', 0, 'n', 0,
+                                 '"',    0,      ':', 0, '1', 0, '}', 0};
+    const struct wire_bytes bodies[] = {bytes_of("{'n': 1}"),
+                                        bytes_of("{\"n\": 1,}"),
+                                        bytes_of("\xef\xbb\xbf{\"n\": 1}"),
+                                        {utf16, sizeof(utf16)},
+                                        bytes_of("{n: 1}")};
+    struct memory *memory = memory_new(NULL, 0);
+    struct arena arena;
+    arena_init(&arena, memory);
+    for (size_t i = 0; i < sizeof(bodies) / sizeof(*bodies); i++) {
+        struct wire_value object;
+        int64_t n = 0;
+        assert_int_equal(json_object_read(&arena, bodies[i], &object, NULL), DK_OK);
+        assert_true(wire_read_int(wire_find(&object, "n"), &n) && n == 1);
+    }
+    arena_deinit(&arena);
+    memory_close(memory);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_objects)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_objects),
+                                       cmocka_unit_test(test_lenient_bodies)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
