@@ -29,7 +29,7 @@ static size_t put_special(struct text *out, const char *at, size_t nbytes,
     static const char letters[] = "btnvfr"; /* of 8 to 13 */
     unsigned char c = (unsigned char)*at;
     size_t length = escapes == JSON_BINARY ? 1 : text_utf8_nbytes(at, nbytes);
-    if (c == '"' || c == '\\' || c == '/')
+    if ((c == '"' || c == '\\' || c == '/') && escapes != JSON_NUMERIC)
         text_append(out, (char[]){'\\', *at}, 2);
     else if (escapes >= JSON_LIKE_PANDAS && c >= '\b' && c <= '\r' && c != '\v')
         text_append(out, (char[]){'\\', letters[c - '\b']}, 2);
@@ -45,7 +45,7 @@ static size_t put_special(struct text *out, const char *at, size_t nbytes,
 static bool is_plain(unsigned char c, enum json_escapes escapes)
 {
     if (c > '~')
-        return escapes == JSON_MINIMAL || escapes == JSON_LIKE_PANDAS;
+        return escapes == JSON_MINIMAL || escapes == JSON_NUMERIC || escapes == JSON_LIKE_PANDAS;
     return c >= ' ' && c != '"' && c != '\\' && (c != '/' || escapes != JSON_LIKE_PANDAS_ASCII);
 }
 

@@ -6,6 +6,7 @@
 
 enum json_escapes {
     JSON_MINIMAL,          /* only quotes, backslashes and control characters are escaped */
+    JSON_NUMERIC,          /* the same characters, each by its number */
     JSON_VALID_UTF8,       /* a byte that is not UTF-8 becomes a question mark */
     JSON_BINARY,           /* each byte is the character of that number */
     JSON_LIKE_PANDAS,      /* with short escapes such as \n */

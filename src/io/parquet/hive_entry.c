@@ -1,5 +1,6 @@
 /* The footer entry that records the names and types of the keys. */
 #include "base/json_line.h"
+#include "base/json_string.h"
 #include "column/dictionary.h"
 #include "column/kernels/cast/category.h"
 #include "column/nullable.h"
@@ -11,18 +12,6 @@
 
 /* ---- writing ---- */
 
-static void put_string(struct text *out, const char *bytes, size_t nbytes)
-{
-    text_putc(out, '"');
-    for (size_t i = 0; i < nbytes; i++) {
-        if ((unsigned char)bytes[i] < 0x20 || bytes[i] == '"' || bytes[i] == '\\')
-            text_printf(out, "\\u%04x", (unsigned)bytes[i]);
-        else
-            text_putc(out, bytes[i]);
-    }
-    text_putc(out, '"');
-}
-
 static dk_status put_values(struct text *out, dk_type type, const struct view *values,
                             dk_error *err)
 {
@@ -33,7 +22,7 @@ static dk_status put_values(struct text *out, dk_type type, const struct view *v
         string.length = 0;
         status = hive_format_value(&string, type, values, i, err);
         text_puts(out, i ? ", " : "");
-        put_string(out, string.data, string.length);
+        json_put_string(out, string.data, string.length, JSON_NUMERIC);
     }
     text_deinit(&string);
     return status;
@@ -75,7 +64,7 @@ dk_status hive_put_entry(struct text *out, const struct hive_key *keys, int32_t 
     text_puts(out, "{\"version\": " VERSION ", \"keys\": [");
     for (int32_t i = 0; i < nkeys; i++) {
         text_printf(out, "%s{\"name\": ", i ? ", " : "");
-        put_string(out, keys[i].name, strlen(keys[i].name));
+        json_put_string(out, keys[i].name, strlen(keys[i].name), JSON_NUMERIC);
         text_puts(out, ", \"type\": \"");
         hive_format_type(out, keys[i].type);
         text_putc(out, '"');
