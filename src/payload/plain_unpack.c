@@ -4,7 +4,7 @@
 #include "column/table_codec.h"
 #include "graph/context.h"
 #include "graph/object_codec.h"
-#include "graph/value.h"
+#include "graph/value_items.h"
 #include "payload/plain.h"
 
 /* Buffers that lie as their numbers need it are used where they are. */
@@ -185,36 +185,22 @@ static dk_status unpack_bytes(struct plain_unpacker *unpacker, const struct wire
     return status == DK_OK ? DK_OK : error_nomem(unpacker->err);
 }
 
-/* `values` is room for `count`, all of which are given or none. */
-static dk_status unpack_each(struct plain_unpacker *unpacker, const struct wire_value *items,
-                             size_t count, dk_value *values)
+struct packed_items {
+    struct plain_unpacker *unpacker;
+    const struct wire_value *items;
+};
+
+static dk_status unpack_item(void *self, size_t index, dk_value *out)
 {
-    for (size_t i = 0; i < count; i++) {
-        dk_status status = plain_unpack(unpacker, &items[i], &values[i]);
-        if (status == DK_OK)
-            continue;
-        values_unref(values, i);
-        return status;
-    }
-    return DK_OK;
+    const struct packed_items *packed = self;
+    return plain_unpack(packed->unpacker, &packed->items[index], out);
 }
 
 static dk_status unpack_items(struct plain_unpacker *unpacker, const struct wire_value *items,
                               size_t count, dk_kind kind, dk_value *out)
 {
-    struct memory *memory = unpacker->dk->memory;
-    dk_value *values = memory_alloc(memory, count * sizeof(*values));
-    if (!values)
-        return error_nomem(unpacker->err);
-    dk_status status = unpack_each(unpacker, items, count, values);
-    if (status == DK_OK) {
-        status = kind == DK_KIND_MAP ? value_map(memory, values, count, out)
-                                     : value_list(memory, values, count, out);
-        if (status == DK_ENOMEM)
-            status = error_nomem(unpacker->err);
-    }
-    memory_free(memory, values, count * sizeof(*values));
-    return status;
+    struct item_source source = {unpack_item, &(struct packed_items){unpacker, items}, count};
+    return value_collect(unpacker->dk->memory, kind, source, out, unpacker->err);
 }
 
 static dk_status unpack_map(struct plain_unpacker *unpacker, const struct wire_value *map,

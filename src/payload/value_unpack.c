@@ -5,7 +5,7 @@
 #include "graph/context.h"
 #include "graph/object_codec.h"
 #include "graph/task.h"
-#include "graph/value.h"
+#include "graph/value_items.h"
 #include "payload/large.h"
 #include "payload/plain.h"
 #include "wire/payload.h"
@@ -183,12 +183,12 @@ static dk_status read_frames(struct reader *reader, const struct wire_value *hea
 /* ---- collections: an element's frames follow those of the one before ---- */
 
 struct elements {
+    struct reader *reader;
     const struct wire_value *headers;
     const struct wire_value *lengths;
     struct wire_payload rest;
     bool is_map;
-    dk_value *values;
-    size_t nvalues; /* so far */
+    int depth;
 };
 
 static dk_status read_header(struct reader *reader, const struct wire_value *header,
@@ -204,42 +204,24 @@ static dk_status read_key(struct reader *reader, const struct wire_value *header
     return unpack_plain(reader, key, out);
 }
 
-static dk_status read_element(struct reader *reader, struct elements *elements, uint32_t i,
-                              int depth)
+static dk_status read_element(void *self, size_t index, dk_value *out)
 {
+    struct elements *elements = self;
+    struct reader *reader = elements->reader;
+    size_t i = elements->is_map ? index / 2 : index;
     int64_t nframes = 0;
     struct wire_payload *rest = &elements->rest;
     const struct wire_value *header = &elements->headers->as.items[i];
     if (!wire_read_int(&elements->lengths->as.items[i], &nframes) || nframes < 0 ||
         (uint64_t)nframes > rest->nframes)
         return damaged(reader, "frames of a collection are missing");
-    if (elements->is_map) {
-        DK_TRY(read_key(reader, header, &elements->values[elements->nvalues]));
-        elements->nvalues++;
-    }
+    if (elements->is_map && index % 2 == 0)
+        return read_key(reader, header, out);
     struct wire_payload own = {.frames = rest->frames, .nframes = (size_t)nframes};
-    DK_TRY(read_header(reader, header, own, depth + 1, &elements->values[elements->nvalues]));
-    elements->nvalues++;
+    DK_TRY(read_header(reader, header, own, elements->depth, out));
     rest->frames += nframes;
     rest->nframes -= (size_t)nframes;
     return DK_OK;
-}
-
-static dk_status read_elements(struct reader *reader, struct elements *elements, int depth,
-                               dk_value *out)
-{
-    dk_status status = DK_OK;
-    for (uint32_t i = 0; i < elements->headers->count && status == DK_OK; i++)
-        status = read_element(reader, elements, i, depth);
-    if (status != DK_OK) {
-        for (size_t i = 0; i < elements->nvalues; i++)
-            dk_value_unref(elements->values[i]);
-        return status;
-    }
-    status = elements->is_map
-                 ? value_map(reader->dk->memory, elements->values, elements->nvalues, out)
-                 : value_list(reader->dk->memory, elements->values, elements->nvalues, out);
-    return status == DK_OK ? DK_OK : error_nomem(reader->err);
 }
 
 static dk_status read_collection(struct reader *reader, const struct wire_value *header,
@@ -252,12 +234,9 @@ static dk_status read_collection(struct reader *reader, const struct wire_value 
         return damaged(reader, "the header of a collection");
     bool is_map = wire_text_is(wire_find(header, "type-serialized"), "dict");
     size_t count = (size_t)headers->count * (is_map ? 2 : 1);
-    struct elements elements = {.headers = headers, .lengths = lengths, .rest = payload};
-    elements.is_map = is_map;
-    elements.values = arena_alloc(&reader->arena, count * sizeof(dk_value));
-    if (!elements.values)
-        return error_nomem(reader->err);
-    return read_elements(reader, &elements, depth, out);
+    struct elements elements = {reader, headers, lengths, payload, is_map, depth + 1};
+    return value_collect(reader->dk->memory, is_map ? DK_KIND_MAP : DK_KIND_LIST,
+                         (struct item_source){read_element, &elements, count}, out, reader->err);
 }
 
 static dk_status read_header(struct reader *reader, const struct wire_value *header,

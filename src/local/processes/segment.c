@@ -11,24 +11,14 @@
 #include "platform/files.h"
 #include "platform/scratch.h"
 
-#define REBASED_COUNT ((size_t)1024) /* offsets rewritten at a time */
-
-static void rebase(int64_t *to, const int64_t *from, size_t count, int64_t base)
-{
-    for (size_t i = 0; i < count; i++)
-        to[i] = from[i] - base;
-}
-
 static int write_rebased(int fd, const struct piece *piece)
 {
-    int64_t chunk[REBASED_COUNT];
-    const int64_t *offsets = piece->data;
-    size_t count = piece->nbytes / sizeof(int64_t);
-    for (size_t at = 0; at < count; at += REBASED_COUNT) {
-        size_t n = count - at < REBASED_COUNT ? count - at : REBASED_COUNT;
-        rebase(chunk, offsets + at, n, piece->base);
-        int errnum = write_all_at(fd, (const char *)chunk, n * sizeof(int64_t),
-                                  piece->offset + at * sizeof(int64_t));
+    char chunk[1024 * sizeof(int64_t)];
+    for (size_t at = 0; at < piece->nbytes; at += sizeof(chunk)) {
+        size_t nbytes = piece->nbytes - at < sizeof(chunk) ? piece->nbytes - at : sizeof(chunk);
+        struct piece part = {(const char *)piece->data + at, nbytes, .base = piece->base};
+        piece_copy(&part, chunk);
+        int errnum = write_all_at(fd, chunk, nbytes, piece->offset + at);
         if (errnum)
             return errnum;
     }

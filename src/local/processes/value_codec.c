@@ -6,7 +6,7 @@
 #include "column/table_codec.h"
 #include "graph/context.h"
 #include "graph/object_codec.h"
-#include "graph/value.h"
+#include "graph/value_items.h"
 
 struct parcel_header {
     uint64_t body_nbytes; /* what lies between this header and an inline segment */
@@ -237,32 +237,18 @@ struct decoder {
 
 static dk_status get_value(struct decoder *decoder, dk_value *out);
 
+static dk_status get_item(void *decoder, size_t index, dk_value *out)
+{
+    (void)index;
+    return get_value(decoder, out);
+}
+
 static dk_status get_items(struct decoder *decoder, dk_kind kind, dk_value *out)
 {
-    struct memory *memory = decoder->context->memory;
-    uint64_t count = cursor_u64(&decoder->cursor);
-    if (count > cursor_left(&decoder->cursor))
+    struct item_source items = {get_item, decoder, cursor_u64(&decoder->cursor)};
+    if (items.count > cursor_left(&decoder->cursor))
         return DK_EPARSE; /* an item takes a byte or more */
-    size_t nbytes = count * sizeof(dk_value);
-    dk_value *items = memory_alloc(memory, nbytes);
-    if (!items)
-        return DK_ENOMEM;
-    dk_status status = DK_OK;
-    size_t n = 0;
-    while (n < count && status == DK_OK) {
-        status = get_value(decoder, &items[n]);
-        if (status == DK_OK)
-            n++;
-    }
-    if (status != DK_OK) {
-        values_unref(items, n);
-    } else if (kind == DK_KIND_LIST) {
-        status = value_list(memory, items, n, out);
-    } else {
-        status = value_map(memory, items, n, out);
-    }
-    memory_free(memory, items, nbytes);
-    return status;
+    return value_collect(decoder->context->memory, kind, items, out, decoder->err);
 }
 
 static dk_status get_bytes(struct decoder *decoder, dk_kind kind, dk_value *out)

@@ -2,37 +2,35 @@
 
 #include "base/error.h"
 #include "graph/context.h"
-#include "graph/value.h"
+#include "graph/value_items.h"
 #include "payload/value.h"
 #include "wire/unpack.h"
 
-static dk_status read_items(dk_context *dk, const struct wire_value *from, size_t count,
-                            dk_value *items, dk_error *err)
+struct container {
+    dk_context *dk;
+    const struct wire_value *from;
+    dk_error *err;
+};
+
+static dk_status read_item(void *self, size_t index, dk_value *out)
 {
-    for (size_t i = 0; i < count; i++) {
-        dk_status status = answer_value(dk, &from[i], &items[i], err);
-        if (status == DK_OK)
-            continue;
-        while (i)
-            dk_value_unref(items[--i]);
-        return status;
-    }
-    return DK_OK;
+    const struct container *array = self;
+    return answer_value(array->dk, &array->from->as.items[index], out, array->err);
 }
 
-/* Makes a list or a map of `count` values that are one behind the other. */
-static dk_status read_many(dk_context *dk, const struct wire_value *from, size_t count, bool is_map,
-                           dk_value *out, dk_error *err)
+static dk_status read_key_or_value(void *self, size_t index, dk_value *out)
 {
-    dk_value *items = memory_alloc(dk->memory, count * sizeof(*items));
-    if (!items)
-        return error_nomem(err);
-    dk_status status = read_items(dk, from, count, items, err);
-    if (status == DK_OK)
-        status = is_map ? value_map(dk->memory, items, count, out)
-                        : value_list(dk->memory, items, count, out);
-    memory_free(dk->memory, items, count * sizeof(*items));
-    return status == DK_ENOMEM ? error_nomem(err) : status;
+    const struct container *map = self;
+    const struct wire_entry *entry = &map->from->as.entries[index / 2];
+    return answer_value(map->dk, index % 2 ? &entry->value : &entry->key, out, map->err);
+}
+
+static dk_status read_pair(void *self, size_t index, dk_value *out)
+{
+    const struct container *map = self;
+    const struct wire_entry *entry = &map->from->as.entries[index];
+    struct wire_value pair = wire_array((struct wire_value[]){entry->key, entry->value}, 2);
+    return answer_value(map->dk, &pair, out, map->err);
 }
 
 static bool has_text_keys(const struct wire_value *map)
@@ -43,36 +41,18 @@ static bool has_text_keys(const struct wire_value *map)
     return true;
 }
 
-static dk_status read_pairs(dk_context *dk, const struct wire_value *map, dk_value *out,
-                            dk_error *err)
-{
-    dk_value *pairs = memory_alloc(dk->memory, map->count * sizeof(*pairs));
-    dk_status status = pairs ? DK_OK : error_nomem(err);
-    uint32_t count = 0;
-    while (status == DK_OK && count < map->count) {
-        status = read_many(dk, &map->as.entries[count].key, 2, false, &pairs[count], err);
-        count += status == DK_OK;
-    }
-    if (status == DK_OK)
-        status = value_list(dk->memory, pairs, count, out);
-    else
-        while (count)
-            dk_value_unref(pairs[--count]);
-    memory_free(dk->memory, pairs, map->count * sizeof(*pairs));
-    return status == DK_ENOMEM ? error_nomem(err) : status;
-}
-
 dk_status answer_value(dk_context *dk, const struct wire_value *from, dk_value *out, dk_error *err)
 {
-    if (from->kind == WIRE_ARRAY || from->kind == WIRE_SET)
-        return read_many(dk, from->as.items, from->count, false, out, err);
-    if (from->kind == WIRE_MAP && from->count == 0)
-        return value_map(dk->memory, NULL, 0, out) == DK_OK ? DK_OK : error_nomem(err);
-    if (from->kind == WIRE_MAP && has_text_keys(from))
-        return read_many(dk, &from->as.entries[0].key, 2 * (size_t)from->count, true, out, err);
-    if (from->kind == WIRE_MAP)
-        return read_pairs(dk, from, out, err);
-    return payload_unpack_value(dk, from, NULL, out, err);
+    struct container container = {dk, from, err};
+    bool is_map = from->kind == WIRE_MAP;
+    if (!is_map && from->kind != WIRE_ARRAY && from->kind != WIRE_SET)
+        return payload_unpack_value(dk, from, NULL, out, err);
+    if (is_map && has_text_keys(from)) {
+        struct item_source entries = {read_key_or_value, &container, 2 * (size_t)from->count};
+        return value_collect(dk->memory, DK_KIND_MAP, entries, out, err);
+    }
+    struct item_source items = {is_map ? read_pair : read_item, &container, from->count};
+    return value_collect(dk->memory, DK_KIND_LIST, items, out, err);
 }
 
 /* A key's bytes are msgpack. */

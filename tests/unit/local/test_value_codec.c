@@ -95,6 +95,27 @@ static void test_nested(void **state)
     assert_int_equal(context_close(&dk), 0);
 }
 
+/* Proves that lists may nest deeper than the wire protocol allows. */
+static void test_deep(void **state)
+{
+    (void)state;
+    struct dk_context dk;
+    assert_true(context_open(&dk, NULL));
+    dk_value list = dk_value_int(7);
+    for (int depth = 0; depth < 1000; depth++) {
+        dk_value item = list;
+        assert_int_equal(value_list(dk.memory, &item, 1, &list), DK_OK);
+    }
+    dk_value sent = assert_sent(&dk, list, false), inner = sent;
+    size_t count = 0;
+    for (int depth = 0; depth < 1000; depth++)
+        inner = *dk_value_items(inner, &count);
+    assert_int_equal(inner.as.integer, 7);
+    dk_value_unref(sent);
+    dk_value_unref(list);
+    assert_int_equal(context_close(&dk), 0);
+}
+
 static const char *const words[] = {"a", MISSING, "ccc", "", "e"};
 static const int64_t numbers[] = {10, 11, 12, 13, 14};
 
@@ -434,7 +455,7 @@ int main(void)
         cmocka_unit_test(test_tables),          cmocka_unit_test(test_slices),
         cmocka_unit_test(test_odd_tables),      cmocka_unit_test(test_objects),
         cmocka_unit_test(test_refused_objects), cmocka_unit_test(test_broken),
-        cmocka_unit_test(test_no_memory),
+        cmocka_unit_test(test_no_memory),       cmocka_unit_test(test_deep),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
