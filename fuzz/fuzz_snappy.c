@@ -6,7 +6,7 @@
 
 #include <snappy-c.h>
 
-#include "io/parquet/snappy.h"
+#include "compression/block.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t nbytes);
 
@@ -19,7 +19,7 @@ static void compare(const char *block, size_t nblock)
     char *ours = malloc(nbytes), *expected = malloc(nbytes);
     if (!ours || !expected)
         abort();
-    bool is_read = parquet_snappy_decompress(block, nblock, ours, nbytes);
+    bool is_read = block_decompress_snappy(block, nblock, ours, nbytes);
     bool is_valid = snappy_uncompress(block, nblock, expected, &nbytes) == SNAPPY_OK;
     if (is_read && (!is_valid || memcmp(ours, expected, nbytes) != 0))
         abort();
@@ -32,7 +32,7 @@ static void round_trip(const char *bytes, size_t nbytes)
     size_t nblock = snappy_max_compressed_length(nbytes);
     char *block = malloc(nblock), *back = malloc(nbytes);
     if (!block || !back || snappy_compress(bytes, nbytes, block, &nblock) != SNAPPY_OK ||
-        !parquet_snappy_decompress(block, nblock, back, nbytes) || memcmp(back, bytes, nbytes) != 0)
+        !block_decompress_snappy(block, nblock, back, nbytes) || memcmp(back, bytes, nbytes) != 0)
         abort();
     free(block);
     free(back);

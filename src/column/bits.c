@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "column/column.h"
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 /* The eight bits from bit `start` on; the last of them must lie inside the bitmap. */
 static uint8_t byte_at(const uint8_t *bits, int64_t start)

@@ -1,8 +1,7 @@
 #include "wire/codec.h"
 
-#include <lz4.h>
-#include <snappy-c.h>
-
+#include "base/cursor.h"
+#include "compression/block.h"
 #include "compression/compress.h"
 #include "compression/stream.h"
 #include "platform/libc.h"
@@ -55,49 +54,26 @@ static char *make_room(struct vector *out, size_t n)
     return (char *)out->data + out->count;
 }
 
-/* What a promise of `nbytes` of expanded data gets. One byte of lz4 or snappy holds no more than
- * `most` bytes, so that a few bytes cannot claim all memory. */
-static dk_status take_promise(enum wire_codec codec, size_t nbytes, struct wire_bytes bytes,
-                              size_t most, size_t max, dk_error *err)
+/* Both formats begin with the decompressed size, which for Snappy is part of the block. The ratio
+ * is checked first, so that a few bytes cannot claim all memory. */
+static dk_status expand_block(enum wire_codec codec, struct wire_bytes bytes, size_t max,
+                              struct vector *out, dk_error *err)
 {
-    if (nbytes / most > bytes.nbytes)
+    if (!bytes.nbytes)
         return refuse(codec, err);
-    return nbytes > max ? refuse_size(codec, max, err) : DK_OK;
-}
-
-static dk_status expand_lz4(struct wire_bytes bytes, size_t max, struct vector *out, dk_error *err)
-{
-    uint32_t nbytes;
-    if (bytes.nbytes < sizeof(nbytes) || bytes.nbytes > CODEC_NBYTES_MAX)
-        return refuse(CODEC_LZ4, err);
-    memcpy(&nbytes, bytes.data, sizeof(nbytes));
-    nbytes = le32toh(nbytes);
-    if (nbytes > LZ4_MAX_INPUT_SIZE)
-        return refuse(CODEC_LZ4, err);
-    DK_TRY(take_promise(CODEC_LZ4, nbytes, bytes, 256, max, err));
+    bool is_lz4 = codec == CODEC_LZ4;
+    struct cursor in = {bytes.data, bytes.data + bytes.nbytes, false};
+    size_t nbytes = is_lz4 ? le32toh(cursor_u32(&in)) : cursor_varint(&in);
+    if (in.overrun || nbytes / (is_lz4 ? LZ4_RATIO_MAX : SNAPPY_RATIO_MAX) > bytes.nbytes)
+        return refuse(codec, err);
+    if (nbytes > max)
+        return refuse_size(codec, max, err);
     char *to = make_room(out, nbytes);
     if (!to)
         return error_nomem(err);
-    int n = LZ4_decompress_safe(bytes.data + sizeof(nbytes), to,
-                                (int)(bytes.nbytes - sizeof(nbytes)), (int)nbytes);
-    if (n < 0 || (uint32_t)n != nbytes)
-        return refuse(CODEC_LZ4, err);
-    out->count += nbytes;
-    return DK_OK;
-}
-
-static dk_status expand_snappy(struct wire_bytes bytes, size_t max, struct vector *out,
-                               dk_error *err)
-{
-    size_t nbytes = 0;
-    if (snappy_uncompressed_length(bytes.data, bytes.nbytes, &nbytes) != SNAPPY_OK)
-        return refuse(CODEC_SNAPPY, err);
-    DK_TRY(take_promise(CODEC_SNAPPY, nbytes, bytes, 64, max, err));
-    char *to = make_room(out, nbytes);
-    if (!to)
-        return error_nomem(err);
-    if (snappy_uncompress(bytes.data, bytes.nbytes, to, &nbytes) != SNAPPY_OK)
-        return refuse(CODEC_SNAPPY, err);
+    if (is_lz4 ? !block_decompress_lz4(in.at, cursor_left(&in), to, nbytes)
+               : !block_decompress_snappy(bytes.data, bytes.nbytes, to, nbytes))
+        return refuse(codec, err);
     out->count += nbytes;
     return DK_OK;
 }
@@ -153,9 +129,8 @@ dk_status codec_expand(enum wire_codec codec, struct wire_bytes bytes, size_t ma
 {
     switch (codec) {
     case CODEC_LZ4:
-        return expand_lz4(bytes, max, out, err);
     case CODEC_SNAPPY:
-        return expand_snappy(bytes, max, out, err);
+        return expand_block(codec, bytes, max, out, err);
     case CODEC_ZSTD:
     case CODEC_ZLIB:
         return expand_stream(codec, bytes, max, out, err);

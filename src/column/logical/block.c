@@ -1,7 +1,7 @@
 #include "column/logical/block.h"
 
-#include "column/kernels/cpu.h"
 #include "column/logical/decimal.h"
+#include "platform/cpu.h"
 
 #define NAME(function) function##_plain
 #define TARGET

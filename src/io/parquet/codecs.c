@@ -6,12 +6,11 @@
 #include "platform/libc.h"
 
 #define ZSTD_STATIC_LINKING_ONLY /* ZSTD_createDCtx_advanced */
-#include <lz4.h>
 #include <zstd.h>
 #include <zstd_errors.h>
 
+#include "compression/block.h"
 #include "compression/stream.h"
-#include "io/parquet/snappy.h"
 
 /* Name, and how many bytes one compressed byte can hold at most. */
 static const struct {
@@ -19,13 +18,13 @@ static const struct {
     size_t most;
 } known[] = {
     [PARQUET_PLAIN] = {"none", 1},
-    [PARQUET_SNAPPY] = {"snappy", 64},
+    [PARQUET_SNAPPY] = {"snappy", SNAPPY_RATIO_MAX},
     [PARQUET_GZIP] = {"gzip", 1100},
     [PARQUET_LZO] = {"lzo", 0},
     [PARQUET_BROTLI] = {"brotli", (size_t)1 << 21},
-    [PARQUET_LZ4_BLOCKS] = {"lz4", 256},
+    [PARQUET_LZ4_BLOCKS] = {"lz4", LZ4_RATIO_MAX},
     [PARQUET_ZSTD] = {"zstd", (size_t)1 << 16},
-    [PARQUET_LZ4] = {"lz4", 256},
+    [PARQUET_LZ4] = {"lz4", LZ4_RATIO_MAX},
 };
 
 void parquet_codecs_deinit(struct parquet_codecs *codecs)
@@ -79,14 +78,6 @@ static dk_status expand_zstd(struct parquet_codecs *codecs, const char *from, si
 
 /* ---- lz4 ---- */
 
-static bool expand_lz4(const char *from, size_t nfrom, char *to, size_t nto)
-{
-    if (nfrom > INT32_MAX || nto > INT32_MAX)
-        return false;
-    int n = LZ4_decompress_safe(from, to, (int)nfrom, (int)nto);
-    return n >= 0 && (size_t)n == nto;
-}
-
 /* Blocks, in front of each its two sizes. */
 static bool expand_lz4_blocks(const char *from, size_t nfrom, char *to, size_t nto)
 {
@@ -94,7 +85,8 @@ static bool expand_lz4_blocks(const char *from, size_t nfrom, char *to, size_t n
         uint32_t sizes[2];
         memcpy(sizes, from, sizeof(sizes));
         size_t nwhole = be32toh(sizes[0]), npacked = be32toh(sizes[1]);
-        if (npacked > nfrom - 8 || nwhole > nto || !expand_lz4(from + 8, npacked, to, nwhole))
+        if (npacked > nfrom - 8 || nwhole > nto ||
+            !block_decompress_lz4(from + 8, npacked, to, nwhole))
             return false;
         from += 8 + npacked;
         nfrom -= 8 + npacked;
@@ -141,7 +133,7 @@ dk_status parquet_expand(struct parquet_codecs *codecs, int32_t codec, const cha
     bool is_whole = false;
     switch ((enum parquet_codec)codec) {
     case PARQUET_SNAPPY:
-        is_whole = parquet_snappy_decompress(from, nfrom, to, nto);
+        is_whole = block_decompress_snappy(from, nfrom, to, nto);
         break;
     case PARQUET_GZIP:
         return expand_gzip(codecs->memory, from, nfrom, to, nto, err);
@@ -150,10 +142,11 @@ dk_status parquet_expand(struct parquet_codecs *codecs, int32_t codec, const cha
     case PARQUET_BROTLI:
         return expand_brotli(from, nfrom, to, nto, err);
     case PARQUET_LZ4:
-        is_whole = expand_lz4(from, nfrom, to, nto);
+        is_whole = block_decompress_lz4(from, nfrom, to, nto);
         break;
     case PARQUET_LZ4_BLOCKS:
-        is_whole = expand_lz4_blocks(from, nfrom, to, nto) || expand_lz4(from, nfrom, to, nto);
+        is_whole =
+            expand_lz4_blocks(from, nfrom, to, nto) || block_decompress_lz4(from, nfrom, to, nto);
         break;
     case PARQUET_PLAIN:
     case PARQUET_LZO:

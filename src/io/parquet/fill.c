@@ -5,8 +5,8 @@
 #include "base/text.h"
 #include "base/utf8.h"
 #include "column/bits.h"
-#include "column/kernels/cpu.h"
 #include "io/parquet/runs.h"
+#include "platform/cpu.h"
 
 #if CPU_X86
 #include <immintrin.h>

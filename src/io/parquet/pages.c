@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "compression/block.h"
 #include "io/parquet/elements.h"
-#include "io/parquet/snappy.h"
 
 /* What is read ahead with a small page, as long as it belongs to the chunk; with a larger one, only
  * the next head. More would push the pages of other columns out of the cache. With a head it is
@@ -251,7 +251,7 @@ dk_status parquet_pages_load(struct parquet_pages *pages, const struct parquet_p
     if (codec == PARQUET_PLAIN)
         return DK_OK;
     const char *literal =
-        codec == PARQUET_SNAPPY && !nlevels ? parquet_snappy_literal(bytes, nfrom, nto) : NULL;
+        codec == PARQUET_SNAPPY && !nlevels ? block_snappy_literal(bytes, nfrom, nto) : NULL;
     if (literal) {
         *out = (struct parquet_bytes){literal, nto};
         return DK_OK;

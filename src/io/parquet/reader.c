@@ -1,7 +1,6 @@
 #include "io/parquet/reader.h"
 
 #include "column/bits.h"
-#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/logical/date32.h"
 #include "column/null_rows.h"
@@ -9,6 +8,7 @@
 #include "io/parquet/dictionary.h"
 #include "io/parquet/fill.h"
 #include "io/parquet/logical_values.h"
+#include "platform/cpu.h"
 
 /* With fewer rows for each entry of the dictionary, codes save no work. */
 #define ROWS_PER_ENTRY 4

@@ -1,6 +1,6 @@
 #include "io/parquet/runs.h"
 
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #if CPU_X86
 #include <immintrin.h>

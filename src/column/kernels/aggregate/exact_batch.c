@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #define LANES 4
 

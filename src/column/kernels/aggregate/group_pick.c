@@ -1,8 +1,8 @@
 /* min, max, first and last of fixed-width values: one value a group. */
 #include <math.h>
 
-#include "column/kernels/cpu.h"
 #include "column/kernels/aggregate/group_state.h"
+#include "platform/cpu.h"
 
 #define AS_IS(value)  (value)
 #define ALWAYS(value) ((void)(value), true)

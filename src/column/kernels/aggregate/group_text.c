@@ -6,7 +6,7 @@
 #include "column/dictionary.h"
 #include "column/kernels/aggregate/group_index.h"
 #include "column/kernels/aggregate/group_state.h"
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #define BYTES_MIN 16
 /* A group with a second value mostly gets more. */

@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "column/fixed16.h"
-#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/binary.h"
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/elementwise/validity.h"
+#include "platform/cpu.h"
 
 /* out[i] = 1 where the comparison holds for row i, else 0; nothing overlaps. */
 typedef void (*test_fn)(enum binary_op op, const void *left, const void *right, uint8_t *out,

@@ -1,7 +1,7 @@
 /* Packing the integer keys of a join into words, column by column. */
-#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/join/join_table_layout.h"
+#include "platform/cpu.h"
 
 bool key_is_packable(dk_type type)
 {

@@ -1,8 +1,8 @@
 /* Looking keys up in the hash table of a join, and walking over their matches. */
-#include "column/kernels/cpu.h"
 #include "column/kernels/hash/hash_table.h"
 #include "column/kernels/join/join_table_layout.h"
 #include "column/kernels/join/range_table.h"
+#include "platform/cpu.h"
 
 /* ---- what came from another process ---- */
 

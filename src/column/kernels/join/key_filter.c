@@ -2,11 +2,11 @@
 
 #include "base/hash.h"
 #include "column/kernels/cast/convert.h"
-#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/sort/sort_keys.h"
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
+#include "platform/cpu.h"
 
 #if CPU_X86
 #include <immintrin.h>

@@ -2,9 +2,9 @@
  * rounding matters, comparisons with the edges decide. */
 #include <math.h>
 
-#include "column/kernels/cpu.h"
 #include "column/kernels/ndarray/ndarray.h"
 #include "column/kernels/ndarray/runs.h"
+#include "platform/cpu.h"
 
 #define BATCH 256
 

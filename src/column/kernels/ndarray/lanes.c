@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #define PREFETCH_DISTANCE 4096
 

@@ -4,7 +4,7 @@
 
 #include <cdask/ndarray.h>
 
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #define LANES_MAX 1024
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "column/kernels/aggregate/nth_value.h"
-#include "column/kernels/cpu.h"
 #include "column/kernels/ndarray/ndarray.h"
 #include "column/kernels/ndarray/runs.h"
+#include "platform/cpu.h"
 
 #define ROW_NBYTES 128
 /* Up to here, the network's rows fit the second cache. */

@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "column/bits.h"
-#include "column/kernels/cpu.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/word_copy.h"
+#include "platform/cpu.h"
 
 #if CPU_X86
 #include <immintrin.h>

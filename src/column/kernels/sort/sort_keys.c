@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "column/fixed16.h"
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #define SIGN (UINT64_C(1) << 63)
 

@@ -1,6 +1,6 @@
 #include "column/kernels/strings/substring.h"
 
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #if CPU_X86
 #include <immintrin.h>

@@ -1,6 +1,6 @@
 /* Proves that Snappy blocks give the bytes that the reference library finds, and that damaged ones
  * are refused exactly when it refuses them. Buffers have no slack, for the address sanitizer. */
-#include "io/parquet/snappy.h"
+#include "compression/block.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -29,10 +29,10 @@ static bool compare(const char *bytes, size_t nblock, size_t nbytes)
     memcpy(block, bytes, nblock);
     bool is_valid =
         snappy_uncompress(block, nblock, expected, &nfound) == SNAPPY_OK && nfound == nbytes;
-    assert_int_equal(parquet_snappy_decompress(block, nblock, ours, nbytes), is_valid);
+    assert_int_equal(block_decompress_snappy(block, nblock, ours, nbytes), is_valid);
     if (is_valid)
         assert_memory_equal(ours, expected, nbytes);
-    const char *literal = parquet_snappy_literal(block, nblock, nbytes);
+    const char *literal = block_snappy_literal(block, nblock, nbytes);
     if (literal) {
         assert_true(is_valid);
         assert_memory_equal(literal, expected, nbytes);

@@ -1,9 +1,12 @@
-#include "io/parquet/snappy.h"
+/* Most Parquet files use Snappy, and pages of numbers consist of elements of a few bytes. The
+ * library of common distributions calls memmove() for each, which was half the time of a scan.
+ * Source: format_description.txt of Snappy. */
+#include "compression/block.h"
 
 #include <string.h>
 
 #include "base/cursor.h"
-#include "column/kernels/cpu.h"
+#include "platform/cpu.h"
 
 #if CPU_X86
 #include <immintrin.h>
@@ -458,7 +461,7 @@ static bool decode_copy(struct decoder *decoder, size_t tag)
     return true;
 }
 
-bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t nto)
+bool block_decompress_snappy(const char *from, size_t nfrom, char *to, size_t nto)
 {
     struct decoder decoder = {.in = {from, from + nfrom, false}, .end = to + nto};
     decoder.begin = decoder.at = to;
@@ -484,7 +487,7 @@ bool parquet_snappy_decompress(const char *from, size_t nfrom, char *to, size_t 
     return decoder.at == decoder.end;
 }
 
-const char *parquet_snappy_literal(const char *from, size_t nfrom, size_t nto)
+const char *block_snappy_literal(const char *from, size_t nfrom, size_t nto)
 {
     struct cursor in = {from, from + nfrom, false};
     if (cursor_varint(&in) != nto)

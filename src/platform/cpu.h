@@ -1,6 +1,6 @@
 /* Which instructions the processor has, asked at run time. */
-#ifndef KERNELS_CPU_H
-#define KERNELS_CPU_H
+#ifndef PLATFORM_CPU_H
+#define PLATFORM_CPU_H
 
 #include <stdbool.h>
 
