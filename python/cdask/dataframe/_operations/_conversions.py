@@ -21,6 +21,7 @@ from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._meta import as_described, is_near
 from .._functions._rowwise import rowwise
 from .._support._typed import type_with_na
+from .._types._arrow_backed import arrow_times
 from .._types._categories import as_values
 from .._types._integers import numpy_dtype
 from ._dask_collections import is_dask_array, own_rows
@@ -50,7 +51,9 @@ def to_timedelta(arg: Series, unit: str | None = None, errors: str = "raise", **
     Series
     """
     arg, kwargs = own_rows(arg), {"unit": unit, "errors": errors, **kwargs}
-    is_number = isinstance(arg, SeriesBase) and arg.dtype.kind in "iuf"
+    if isinstance(arg, SeriesBase) and arg.dtype == "category":
+        arg = as_values(arg)
+    is_number = isinstance(arg, SeriesBase) and arg.dtype.kind in "iufm"
     dtype = type_of_numbers(pd.to_timedelta, arg, kwargs) if is_number else f"timedelta64[{TIME_UNIT}]"
     return converted(pd.to_timedelta, arg, dtype, kwargs)
 
@@ -100,6 +103,9 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         return arg.astype(pd.to_numeric(arg._example(), dtype_backend=backend).dtype)
     if isinstance(arg, SeriesBase) and arg.dtype == "category":
         return to_numeric(as_values(arg), meta=meta, **kwargs)
+    if isinstance(arg, SeriesBase) and arg.dtype.kind in "mM" and meta is None and downcast != "float":
+        ticks = converted(pd.to_numeric, arg, "int64", kwargs)  # floats would round nanoseconds
+        return ticks.astype("Int64").where(arg.notna()) if arrow_times(arg) else ticks
     dtype: Any = pd.api.types.pandas_dtype("float64" if meta is None else getattr(meta, "dtype", meta))
     if not isinstance(arg, SeriesBase) or arg.dtype.kind not in "iuO" or downcast == "float":
         return converted(pd.to_numeric, arg, dtype, kwargs)

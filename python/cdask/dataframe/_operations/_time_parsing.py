@@ -26,6 +26,11 @@ def has_early_rows(column: Any) -> bool:
     return bool(is_near(column) or column.npartitions > 1 and is_partitionwise(column))
 
 
+def without_missing(column: Any) -> Any:
+    """pandas infers the format from the first of these values."""
+    return column[column.notna() & ~column.isin(MISSING_STRINGS)]
+
+
 def first_strings(column: Any, options: dict[str, Any]) -> pd.Series | None:
     """The first strings that pandas would parse, if the format or the dtype depends on them. None: they are not computed."""
     form = options.get("format")
@@ -35,7 +40,7 @@ def first_strings(column: Any, options: dict[str, Any]) -> pd.Series | None:
             may_have_nanoseconds and is_near(column)):
         if defers_reading():
             return None
-        known = column[column.notna() & ~column.isin(MISSING_STRINGS)]
+        known = without_missing(column)
         with contextlib.suppress(Exception):  # which comes again with the result
             first: pd.Series = known._head(10, 1)
             return first if len(first) or column.npartitions == 1 else known._head(10, column.npartitions)

@@ -7,16 +7,17 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
-from ... import _abi
-from ..._conversion import _logical
-from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings, is_str
-from .._expression._kinds import FrameBase, SeriesBase, new_scalar
+from ..._conversion import _carried, _logical
+from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings
+from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._meta import as_described
 from .._functions._rowwise import rowwise
+from .._types._categories import as_values
 from ._conversions import converted, type_of_numbers
 from ._dask_collections import own_rows
 from ._logical_columns import has_far_strings
-from ._time_parsing import converted_natively, first_strings
+from ._reduced import reduced
+from ._time_parsing import converted_natively, first_strings, without_missing
 
 if TYPE_CHECKING:
     from .._frames import Series
@@ -49,13 +50,16 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     is_wide = kwargs.pop("wide_times", False)
     if isinstance(arg, FrameBase):
         far = far_example(kwargs.pop("meta", FAR_DAY if is_wide else None), None)
-        return rowwise(pd.to_datetime, arg, meta=pd.Series(dtype=f"datetime64[{TIME_UNIT}]") if far is None else far, **kwargs)
+        example = pd.Series(dtype=f"datetime64[{TIME_UNIT}]") if far is None else far
+        example = pd.to_datetime(example, utc=True) if kwargs.get("utc") else example
+        return rowwise(pd.to_datetime, arg, meta=example, meta_is_guess=far is None, **kwargs)  # fields may have nanoseconds
     if type(arg).__name__ == "Index":
         return arg._of_values(to_datetime(arg.to_series(), wide_times=is_wide, **kwargs))
     meta = kwargs.pop("meta", None)
     meta = meta[1] if isinstance(meta, tuple) else meta  # a name and a type
     if not isinstance(arg, SeriesBase):
         return converted(pd.to_datetime, arg, getattr(meta, "dtype", meta), kwargs)
+    arg = as_values(arg) if arg.dtype == "category" else arg
     if IS_PANDAS_2 and holds_strings(arg.dtype) and (is_wide or far_example(meta, None) is not None):
         return wide_from_iso(arg, **kwargs)
     return of_column(arg, meta, is_wide, kwargs)
@@ -75,9 +79,10 @@ def of_column(column: Any, meta: Any, is_wide: bool, options: dict[str, Any]) ->
     if far is None and (made := converted_natively(column, dtype, {**options, "format": form})) is not None:
         return made
     example = pd.Series(dtype=dtype, name=column.name) if far is None else far
-    if is_str(column.dtype) and options.get("format") is None:
-        leading = new_scalar(_abi.dk_first(column._frame)) if first is None else leading
-        is_guess = meta is None and far is None and first is None
+    has_objects = _carried.is_any(column.dtype)
+    if (has_strings or has_objects) and options.get("format") is None:
+        leading = reduced(without_missing(column), "first") if first is None else leading
+        is_guess = has_objects or meta is None and far is None and first is None
         return rowwise(to_datetime_like, column, leading, meta=example, meta_is_guess=is_guess, **options)
     return rowwise(pd.to_datetime, column, meta=example, **options)
 
@@ -128,7 +133,7 @@ def time_type_of(column: Any, first: pd.Series | None, options: dict[str, Any]) 
     return pd.DatetimeTZDtype(TIME_UNIT, "UTC") if options.get("utc") else f"datetime64[{TIME_UNIT}]"
 
 
-def to_datetime_like(column: pd.Series, first: str | None, **kwargs: Any) -> pd.Series:
+def to_datetime_like(column: pd.Series, first: Any, **kwargs: Any) -> pd.Series:
     """Converts a partition in the format that pandas guesses from `first`, which is put in front of it."""
     texts = pd.concat([pd.Series([first], dtype=column.dtype), column], ignore_index=True)
     return pd.to_datetime(texts, **kwargs).iloc[1:].set_axis(column.index).rename(column.name)
