@@ -16,7 +16,8 @@ from .._expression._index_levels import levels_of
 from .._functions._methods import TEXTS
 from ._isin import converted_members
 
-BY_ROW = "abs between fillna isin isna isnull notna notnull round"  # methods of columns; isin() with a list
+# Methods of columns; isin() with a list.
+BY_ROW = "abs astype between clip eq fillna ge gt isin isna isnull le lt mask ne notna notnull round where"
 # Strings, quoted names and the characters that Python would read differently, or count as several bytes.
 SPECIAL = re.compile(r"""'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`[^`]*`|[@&|]|[^\x00-\x7f]""")
 
@@ -143,8 +144,14 @@ class Condition:
 
     def compares_by_row(self, left: ast.AST, how: ast.cmpop, right: ast.AST) -> bool:
         if isinstance(how, (ast.In, ast.NotIn)):
-            return self.judge(left) and not self.has_rows(right) or isinstance(left, ast.List) and self.judge(right)
+            if isinstance(left, ast.List) or isinstance(left, ast.Constant) and isinstance(left.value, str):
+                return self.judge(right) or self.judge(left) and not self.has_rows(right)  # pandas swaps the sides
+            return self.judge(left) and (not self.has_rows(right) or self.is_list(right) and self.judge(right))
         return self.judge(left) and (self.judge(right) or isinstance(self.value_of(right), (list, tuple, set)))
+
+    def is_list(self, node: ast.AST) -> bool:
+        """(a, b), which is searched within each row. The tree also has a tuple for (a & b)."""
+        return isinstance(node, (ast.List, ast.Tuple)) and not re.search("[&|]", self.line[node.col_offset:node.end_col_offset])
 
     def is_field(self, node: ast.Attribute | ast.Subscript) -> bool:
         """a.dt.year, a.str[0], a.values"""
