@@ -66,8 +66,7 @@ def as_numbers(column: pd.Series) -> pd.Series:
         dtype = np.dtype(pa.array(column, from_pandas=True).type.to_pandas_dtype())
     except (pa.ArrowException, OverflowError):
         return column
-    if dtype.kind == "f":
-        return column.where(column.notna(), np.nan).astype(dtype)  # float() refuses NA
+    column = column.where(column.notna(), np.nan)  # float() refuses NA, and nullable integers refuse NaT
     return column.astype(type_with_na(dtype) if column.hasnans else dtype)
 
 

@@ -352,7 +352,7 @@ class GroupFunctions:
             raise ValueError(f"get_group: the groupby has {len(self._keys)} keys, but the name has {len(names)} values")
         mask = None
         for key, one in zip(self._keys, names):
-            is_equal = key.isna() if one is None or one != one else key == one
+            is_equal = key.isna() if pd.isna(one) is True else key == one
             mask = is_equal if mask is None else mask & is_equal
         return self._rows[mask]
 

@@ -9,7 +9,7 @@ from ... import _abi
 from ..._conversion import _axes, _carried, _logical
 from .._calls._from_memory import from_pandas
 from .._calls._gaps import as_numbers
-from .._calls._same_rows import columns_of, side_by_side
+from .._calls._same_rows import beside, columns_of, side_by_side
 from .._expression._kinds import RowBase, new_row, new_scalar
 from .._functions._gather import gathered
 from ._logical_methods import lacks_kernels
@@ -30,14 +30,18 @@ def reduced(rows: Any, name: str) -> Any:
 
 def one_row(columns: dict[str, Any]) -> Any:
     """The Row of these Scalars."""
-    rows = side_by_side([from_pandas(pd.Series([0])), *columns.values()], ["", *columns])
-    return reduced(rows[list(columns)], "first")
+    return reduced(frame_of_scalars(columns), "first")
 
 
 def rows_of(row: Any) -> Any:
     """A Row as a dataframe of one row."""
-    rows = side_by_side([from_pandas(pd.Series([0])), *columns_of(row)], ["", *row._names()])
-    return rows[row._names()]
+    return frame_of_scalars(dict(zip(row._names(), columns_of(row), strict=True)))
+
+
+def frame_of_scalars(scalars: dict[Any, Any]) -> Any:
+    """A further column gives them a row. It goes by position, since any label may be taken."""
+    rows = beside([from_pandas(pd.Series([0])), *scalars.values()])
+    return side_by_side(columns_of(rows)[1:], list(scalars)) if scalars else rows[[]]
 
 
 def statistic(column: Any, name: str, *args: Any) -> Any:

@@ -161,6 +161,8 @@ def or_of_objects(name: str, method: Callable) -> Callable:
 def of_all(rows: Any, name: str, **options: Any) -> Any:
     """A single value of all values of a dataframe."""
     if name == "mean":
+        if not options["numeric_only"] and any(of.kind == "M" for of in rows._types()):  # timestamps have no sum
+            return along(rows, None, False).mean(skipna=options["skipna"])
         return of_all(rows, "sum", **options) / rows.count(axis=1, numeric_only=options["numeric_only"]).sum()
     return getattr(getattr(rows, name)(axis=1, **options), name)(skipna=options["skipna"])
 
@@ -249,7 +251,8 @@ def with_freedom(rows: Any, ddof: int, name: str) -> Any:
         raise NotImplementedError(f"{name}(ddof={ddof}) of durations: use ddof=1, or divide them by pd.Timedelta('1s') first")
     count = reduced(rows, "count")
     factor = (count - 1) / (count - ddof)
-    found = made_of("fillna", found, [operand(0.0)])
+    is_single = (count == 1) & (abs(reduced(rows, "mean")) < np.inf)  # beside infinity there is no variance
+    found = made_of("mask", found, [is_single, operand(0.0)])
     return where(found * (factor if name == "var" else factor ** 0.5), count > ddof)
 
 

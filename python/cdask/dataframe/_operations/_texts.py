@@ -9,7 +9,7 @@ from ... import _abi
 from ..._conversion import _labels
 from ..._conversion._type_info import has_nullable_categories
 from ..._support._absent import missing
-from ..._support._pandas_versions import holds_strings
+from ..._support._pandas_versions import STR, holds_strings
 from .._expression._kinds import new_series
 from .._functions._dispatch import on_partitions
 from .._functions._methods import Method
@@ -83,6 +83,7 @@ class Texts(Cutting):
             Indexed by the original index value and the match number.
         """
         example = self._series._example()
+        example = example.astype(STR) if example.dtype == "category" else example
         places = pd.MultiIndex.from_arrays([*_labels.level_values(example.index), [0, 1]], names=[*example.index.names, "match"])
         found = pd.DataFrame({name: example.array for name in example.str.extractall(pat, flags).columns}, places)
         return on_partitions("str.extractall", self._series, pat, flags, meta=found)
