@@ -9,6 +9,7 @@
 #include "frame/expr/logical.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
+#include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/widening.h"
 
@@ -322,6 +323,20 @@ static dk_frame wrong_type(dk_frame x, const char *name, dk_error *err)
     return frame_error(x.dk, err);
 }
 
+/* pandas averages Arrow's dates as numbers of days, and rounds the result towards 1970. */
+static dk_status truncate_to_days(dk_context *dk, const struct col **dates, dk_error *err)
+{
+    dk_frame mean = frame_series(dk, (*dates)->rows, NULL, *dates);
+    const dk_frame by_day[] = {as_type(mean, DK_TIMESTAMP), text_literal(dk, "D")};
+    const dk_frame with_epoch[] = {by_day[0], text_literal(dk, "1970-01-01")};
+    const dk_frame choice[] = {call_function("dt.ceil", by_day, 2),
+                               call_function("lt", with_epoch, 2),
+                               call_function("dt.floor", by_day, 2)};
+    dk_frame days = call_function("where", choice, 3);
+    DK_TRY(frame_check(days, err));
+    return column_mark(dk, days.expression->columns[0], (*dates)->type, dates, err);
+}
+
 static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
                                           struct agg_spec spec, int32_t i, dk_error *err)
 {
@@ -360,6 +375,9 @@ static const struct col *aggregate_column(dk_frame x, const struct rowset *rows,
         error_nomem(err);
     else if (spec.agg == AGG_PROD && widening_check_product(x.dk, &column, err) != DK_OK)
         return NULL;
+    bool averages = spec.agg == AGG_MEAN || spec.agg == AGG_MEDIAN;
+    if (column && averages && column->type == type_with_arrow(DATE_TYPE))
+        return truncate_to_days(x.dk, &column, err) == DK_OK ? column : NULL;
     return column;
 }
 

@@ -44,17 +44,45 @@ static dk_status watch_call(dk_context *dk, const struct col **call, dk_error *e
     return *call ? DK_OK : error_nomem(err);
 }
 
+static bool is_scalar(const struct col *column)
+{
+    return !column->rows || column->kind == COL_SCALAR || column->rows->is_reduced;
+}
+
+/* Arrow takes a scalar as int64 or float64, and its reductions give Python's numbers. */
+static dk_status widen_arrow_operand(dk_context *dk, const struct column_function *function,
+                                     const struct col **operand, const struct col *other,
+                                     dk_error *err)
+{
+    const struct col *column = *operand;
+    const struct col *values = column->kind == COL_AGGREGATE && column->a ? column->a : column;
+    dk_type own = type_plain(column->type), scalar = type_plain(other->type), wide = DK_INT64;
+    if (!type_is_arrow(values->type) || !type_is_nullable(values->type) || !is_scalar(other))
+        return DK_OK;
+    if (own == DK_FLOAT32 && type_is_float(scalar))
+        wide = DK_FLOAT64;
+    else if (!function->checked || !type_is_integer(own) || type_nbytes(own) == 8 ||
+             !type_is_integer(scalar))
+        return DK_OK;
+    DK_TRY(column_cast(dk, wide, operand, err));
+    return type_is_arrow(column->type)
+               ? column_mark(dk, *operand, type_with_arrow(type_with_na(wide)), operand, err)
+               : DK_OK;
+}
+
 dk_status widening_call(dk_context *dk, const struct column_function *function,
                         const struct col *const *inputs, int32_t ninputs, const struct col **out,
                         dk_error *err)
 {
     const struct col *met[FUNCTION_INPUTS_MAX];
     bool needs_check = false;
+    DK_TRY(columns_meet(dk, function, inputs, ninputs, met, err));
+    for (int i = 0; i < 2 && ninputs == 2; i++)
+        DK_TRY(widen_arrow_operand(dk, function, &met[i], met[1 - i], err));
     if (function->widens == WIDENS_NOTHING) {
-        DK_TRY(column_call(dk, function, inputs, ninputs, out, err));
+        DK_TRY(column_call(dk, function, met, ninputs, out, err));
         return watch_call(dk, out, err);
     }
-    DK_TRY(columns_meet(dk, function, inputs, ninputs, met, err));
     double bound = function->checked
                        ? function->bound(function->op, met[0]->bound, met[ninputs - 1]->bound)
                        : 0;

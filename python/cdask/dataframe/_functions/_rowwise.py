@@ -25,7 +25,7 @@ from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, Serie
 from .._support._exact_results import ExactIntegers, by_column, with_exact_integers
 from .._support._light_rows import ByFields
 from .._support._typed import Typed
-from .._types._arrow_backed import WithArrowTimes, arrow_times, with_marks_of, with_missing_of
+from .._types._arrow_backed import WithArrowTimes, arrow_times, narrow_arrow_integers, with_marks_of, with_missing_of
 from .._types._categories import with_real_categories
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
@@ -64,8 +64,8 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
         raise TypeError("pandas has to compute this operation, which it cannot do lazily for a reduction: compute() first")
     rows = first
     name = getattr(function, "__name__", None) if hasattr(function, "keeps_rows") else None  # of a method of pandas
-    if name in ("query", "eval") and arrow_times(first):
-        function = WithArrowTimes(function, arrow_times(first))
+    if name in ("query", "eval") and (backed := arrow_times(first) + narrow_arrow_integers(first)):
+        function = WithArrowTimes(function, backed)
     call = _tasks.Call(function, args, kwargs, True)
     given: list[Any] = []
     if getattr(function, "takes_partitions", False):
@@ -75,7 +75,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
     elif len(lazies) > 1:
         lazies = with_rows_of_first(lazies)
         call, rows = _tasks.Call(Apart(call, lazies), (_tasks.Slot(0),), {}, True), beside(lazies)
-    for_user = isinstance(function, (ExactIntegers, ByFields))
+    for_user = isinstance(function, (ExactIntegers, ByFields)) or bool(arrow_times(first)) and has_trailing_nul((args, kwargs))
     received = {0: restoring(rows._frame, for_user)} | {i: receiving(lazy, for_user) for i, lazy in enumerate(given, 1)}
     received = {i: convert for i, convert in received.items() if convert}
     build = _abi.dk_map_rows if getattr(function, "keeps_rows", True) else _abi.dk_map_partitions
@@ -114,6 +114,13 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
     if getattr(function, "accessor", None) == "dt":
         made = with_missing_of(made, first)
     return first._of_values(made) if isinstance(first, RowsBase) else made
+
+
+def has_trailing_nul(given: Any) -> bool:
+    """Whether arguments have such bytes. NumPy would shorten them beside objects, so Arrow-backed columns have to stay so."""
+    if isinstance(given, (tuple, list, dict)):
+        return any(map(has_trailing_nul, given.items() if isinstance(given, dict) else given))
+    return isinstance(given, bytes) and given.endswith(b"\0")
 
 
 def index_of_example(rows: Any, for_user: bool) -> Any:

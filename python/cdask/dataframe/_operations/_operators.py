@@ -10,14 +10,15 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _carried, _labels
-from ..._conversion._dtypes import has_mixed_categories
+from ..._conversion._dtypes import has_mixed_categories, kind_of
+from ..._conversion._retyping import cast
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._binding._lifetime import Handle
 from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
 from .._calls._from_memory import from_pandas
-from .._calls._gaps import as_numbers, for_arithmetic, is_placeholder, places_with_gaps
+from .._calls._gaps import NARROW, as_numbers, for_arithmetic, is_placeholder, places_with_gaps
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_row
@@ -28,7 +29,9 @@ from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
 from .._support._mixed import DelayedTable
+from .._types._arrow_backed import with_wide_integers
 from .._types._categories import is_ordered
+from .._types._integers import numpy_dtype
 from ._dask_collections import is_dask_array
 from ._from_array import beside as beside_blocks
 from ._ordered import compared
@@ -113,10 +116,14 @@ def comparable(lazy, value):
 
 
 def promoted(lazy, value, is_comparison):
-    """`lazy` with float64 in place of float32, if NumPy 2 gives that type beside one of its own numbers. pandas passes them to
+    """`lazy` with a wider type, if NumPy gives that beside one of its own numbers. pandas passes them to
     NumPy only in comparisons; the result of a reduction is NumPy's anyway."""
     kind = type(lazy).__name__
-    if not isinstance(value, (np.generic, np.ndarray)) or value.ndim or value.dtype.kind not in "iuf" or IS_NUMPY_1:
+    if not isinstance(value, (np.generic, np.ndarray)) or value.ndim or value.dtype.kind not in "iuf":
+        return lazy
+    if kind == "Scalar" and lazy._kinds()[0] in NARROW and value.dtype.kind != "f":
+        return cast(lazy, kind_of(np.promote_types(lazy.dtype, value.dtype)))
+    if IS_NUMPY_1:
         return lazy
     if np.result_type(np.float32, value.dtype) != np.float64 or not (is_comparison or kind == "Scalar") or isinstance(lazy, RowBase):
         return lazy
@@ -124,6 +131,13 @@ def promoted(lazy, value, is_comparison):
     if kind == "DataFrame":
         return lazy.astype({name: of for name, of in zip(lazy._names(), wider) if of}) if any(wider) else lazy
     return type(lazy)(_abi.dk_astype(lazy._frame, _abi.dk_type_named(wider[0].encode()))) if wider[0] else lazy
+
+
+def with_common_dtype(row: RowBase) -> RowBase:
+    """The entries of a Row have the types of their columns. pandas computes with a Series, whose numbers have one dtype."""
+    if len(set(row._kinds())) < 2 or any(of.kind not in "iuf" or _carried.is_carried(of) for of in row._types()):
+        return row
+    return row._like(_abi.dk_astype(row._frame, kind_of(np.result_type(*set(map(numpy_dtype, row._types()))))))
 
 
 def result_of(a, b, frame):
@@ -189,6 +203,7 @@ def matched(name, self, other, axis=None, fill_value=None):
     other = operand(other) if is_matched else other
     if name.removeprefix("r") in ("add", "sub", "mul", "pow"):
         self, other = for_arithmetic(self), for_arithmetic(other)
+        self = self if is_matched or not isinstance(self, RowsBase) else with_wide_integers(self)
         places = [places_with_gaps(self), places_with_gaps(other)]
         if any(places):
             return rowwise_or_aligned(CheckedMethod(name, places), self, other, **options)
@@ -249,9 +264,12 @@ def aligns_duplicates(lazy, other):
 def or_by_pandas(operation, method):
     """`method`, an operator of two operands. pandas computes it for the types that the library refuses."""
     is_comparison = operation.__name__ in COMPARISONS
+    is_arithmetic = operation.__name__ in SYMBOLS and not is_comparison
 
     @functools.wraps(method)
     def either(self, other, *args, **kwargs):
+        if is_arithmetic and (isinstance(self, RowBase) or isinstance(other, RowBase)):
+            self, other = (with_common_dtype(one) if isinstance(one, RowBase) else one for one in (self, other))
         if type(other) in CONSTANTS and not is_comparison:
             return dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
         is_delayed = type(other) in (Delayed, DelayedTable)
@@ -279,6 +297,8 @@ def native(name, count):
 def of_one(operation, function):
     """As or_by_pandas(), for one operand."""
     def method(self):
+        if isinstance(self, RowBase) and operation.__name__ != "invert":
+            self = with_common_dtype(self)
         return dispatch(lambda: self._like(function(self._frame)), lambda: rowwise(operation, self))
     return method
 

@@ -94,6 +94,21 @@ def arrow_times(rows: Any) -> list[int]:
     return [i for i, kind in enumerate(rows._kinds()) if has_arrow_mark(kind) and has_backed_form(kind)]
 
 
+def narrow_arrow_integers(rows: Any) -> list[int]:
+    """The positions of the Arrow-backed integers of fewer than 64 bits."""
+    return [i for i, of in enumerate(map(arrow_dtype, rows._kinds())) if of is not None and of.kind in "iu" and of.itemsize < 8]
+
+
+def with_wide_integers(rows: Any) -> Any:
+    """Arrow computes with a scalar in int64, but pandas gets nullable integers, which wrap around."""
+    return with_columns(rows, dict.fromkeys(narrow_arrow_integers(rows), info(_dtypes.kind_of("Int64")).marked))
+
+
+def is_arrow_bool(kind: int) -> bool:
+    """Unlike its other bools, pandas does not count these as numeric."""
+    return has_arrow_mark(kind) and info(kind).id == _abi.DK_ID_BOOL
+
+
 def with_missing_of(made: Any, times: Any) -> Any:
     """Numbers, bools or strings that pandas made of a column of Arrow-backed times, with <NA> where those are missing."""
     if made.ndim != 1 or times.ndim != 1 or not arrow_times(times) or made.dtype.kind not in "biuf" and not is_str(made.dtype):
@@ -103,7 +118,7 @@ def with_missing_of(made: Any, times: Any) -> Any:
 
 
 class WithArrowTimes:
-    """Calls query() or eval() with a partition whose times at these positions are Arrow-backed."""
+    """Calls query() or eval() with a partition whose times or integers at these positions are Arrow-backed."""
 
     def __init__(self, function: Any, positions: list[int]) -> None:
         self.function, self.positions, self.__name__ = function, positions, function.__name__
@@ -133,6 +148,15 @@ def iso_timestamp(string: str) -> pd.Timestamp:
         return pd.to_datetime(string, format="ISO8601")
     except pd.errors.OutOfBoundsDatetime:  # to_datetime() of pandas 2 has only nanoseconds
         return pd.Timestamp(string)
+
+
+def parsed_numbers(strings: list[Any], kind: int) -> list[Any] | None:
+    """Arrow converts a list of strings to the numbers or bools that it is compared with. None: that does not apply, or fails."""
+    dtype = arrow_dtype(kind)
+    if dtype is not None and dtype.kind in "biuf" and strings and all(isinstance(one, str) for one in strings):
+        with contextlib.suppress(ValueError):
+            return list(pa.array(strings).cast(dtype.pyarrow_dtype).to_pylist())
+    return None
 
 
 def parsed_instant(value: Any, dtype: Any) -> Any:
