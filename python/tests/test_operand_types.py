@@ -67,3 +67,11 @@ def test_averages_of_arrow_dates_are_whole_days(expression: str) -> None:
 @pytest.mark.parametrize("expression", [r"df.x + b'a\0'", r"df.x.replace(b'a\0', b'b')", r"df.replace({b'a': b'b\0'})"])
 def test_arrow_bytes_keep_a_trailing_nul(expression: str) -> None:
     check(expression, x=pd.array([b"a\0", b"a", None], "binary[pyarrow]"))
+
+
+@pytest.mark.parametrize("strings", [["1", "2"], pd.Categorical(["1", "2"])], ids=["plain", "categorical"])
+@pytest.mark.parametrize("how", ["inner", "left", "right", "outer"])
+def test_categories_of_numbers_join_no_strings(how: str, strings: Any) -> None:
+    columns = {"x": pd.Categorical([1, 2]), "y": strings, "n": [5, 6]}
+    check(f"df[['x', 'n']].merge(df[['y']].rename(columns=dict(y='x')), {how!r}, 'x')", **columns)
+    check(f"df[['x', 'n']].merge(df[['y']], {how!r}, left_on='x', right_on='y')", **columns)

@@ -321,7 +321,9 @@ def with_comparable_keys(sides: list[Any], names: list[Any], how: str) -> list[A
 
     def convert(keys: list[Any]) -> list[Any]:
         types = [key.dtype for key in keys]
-        if are_columns and (are_one or types.count("category") == 1):
+        if any(map(has_number_categories, types)) and any(map(has_strings, types)):  # the library would compare 1 as "1"
+            keys = [as_objects(as_values(key) if key.dtype == "category" else key) for key in keys]
+        elif are_columns and (are_one or types.count("category") == 1):
             keys = as_values_unless_equal(beside_columns(keys), conversion_beside(*types))
             keys = list(map(as_objects, keys)) if are_numbers_and_string_categories(*(key.dtype for key in keys)) else keys
         elif types.count("category") == 1 and (INDEX in names or
@@ -359,6 +361,14 @@ def are_numbers_and_string_categories(*types: Any) -> bool:
     """pandas joins such columns as objects, although it refuses numbers and plain strings."""
     return any(of.kind in "iuf" for of in types) and any(
         knows_categories(of) and of.categories.inferred_type == "string" for of in types)
+
+
+def has_number_categories(dtype: Any) -> bool:
+    return knows_categories(dtype) and dtype.categories.dtype.kind in "biuf" and len(dtype.categories) > 0
+
+
+def has_strings(dtype: Any) -> bool:
+    return bool(dtype.categories.inferred_type == "string") if knows_categories(dtype) else holds_strings(dtype)
 
 
 def values_beside_strings(key: Any) -> Any:
