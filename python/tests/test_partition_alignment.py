@@ -161,7 +161,7 @@ def check_repeated_index(expression, index, counts):
 REPEATED_INDEXES = [[0, 0, 1, 2, 2, 3], list("aabccd"), pd.to_datetime([0, 0, 1, 2, 2, 3], unit="D", utc=True)]
 
 
-@pytest.mark.parametrize("counts", [[1], [3], [3, 2]])
+@pytest.mark.parametrize("counts", [[], [1], [3], [3, 2]])
 @pytest.mark.parametrize("index", REPEATED_INDEXES)
 @pytest.mark.parametrize("expression", ["df.assign(z=other)", "df[other > 2]", "df.y.where(df.x > 3, -other)"])
 def test_same_repeated_index_with_other_divisions(expression, index, counts):

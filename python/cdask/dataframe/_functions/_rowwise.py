@@ -29,7 +29,7 @@ from .._types._arrow_backed import WithArrowTimes, arrow_times, narrow_arrow_int
 from .._types._categories import with_real_categories
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
-from ._lookups import REPEATED_INDEX, aligned_lookup, lookup_keys
+from ._lookups import REPEATED_INDEX, aligned_lookup, lazy_if_index_repeats, lookup_keys, partitioned_like
 from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._methods import Method
 from ._null_bools import tells_objects_from_bools, with_whole_column_types
@@ -215,13 +215,13 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     if is_matched_by_position(rows, column):
         return by_position(rows, column)
     is_shared = share_partitions(rows, column)
-    labels, column = lookup_keys(rows, column)
+    labels, column = lookup_keys(rows, lazy_if_index_repeats(rows, column))
     if is_shared or not isinstance(column, RowsBase):
         return rowwise(Matched(is_mask), labels, column, meta=meta)
     if (found := aligned_lookup(labels, column)) is not None:
         return rowwise(MatchedByLookup(is_mask), labels, found if is_mask else found._replace(found=None), meta=meta)
-    own = [column] if column.npartitions == labels.npartitions > 1 else []
-    return rowwise(Matched(is_mask), labels, whole(column, labels.npartitions), *own, meta=meta)
+    own = partitioned_like(labels, column) if labels.npartitions > 1 else None
+    return rowwise(Matched(is_mask), labels, whole(column, labels.npartitions), own, meta=meta)
 
 
 def by_position(rows: Any, other: Any) -> Any:
