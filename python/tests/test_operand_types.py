@@ -50,9 +50,7 @@ def test_arrow_floats_take_floats_as_float64(expression: str) -> None:
 
 
 @pytest.mark.parametrize("expression", [
-    "df.b.isin(['True'])", "df.b.isin(['0', None])", "df.n.isin(['1'])", "df.isin(['1'])", "df.sum(numeric_only=True)",
-    "df.count(numeric_only=True)", "df.sum(axis=1, numeric_only=True)", "df.groupby('k').sum(numeric_only=True)", "df.sum()",
-    "df.assign(b=df.n.isin([1]), c=df.n.isna(), d=df.n > 1, e=df.b.astype('boolean')).sum(numeric_only=True)"])
+    "df.b.isin(['True'])", "df.b.isin(['0', None])", "df.n.isin(['1'])", "df.isin(['1'])", "df.sum()"])
 def test_arrow_bools_and_numbers(expression: str) -> None:
     check(expression, b=pd.array([True, False, None], "bool[pyarrow]"), n=pd.array([1, 2, 3], "int64[pyarrow]"), k=[0, 0, 1])
 

@@ -47,8 +47,6 @@ dk_type nullable_result(const struct column_function *function, const struct col
             type_is_nullable(inputs[i]->type) && type_base(inputs[i]->type) != DK_CATEGORY;
         is_arrow |= type_is_arrow(inputs[i]->type) || type_is_arrow_decimal(inputs[i]->type);
     }
-    if (is_arrow && tests_membership(function)) /* whose result is not Arrow-backed in pandas */
-        return type_with_na(found);
     if (is_arrow)
         return type_with_arrow(type_with_na(found));
     /* The <NA> of other numbers stay <NA>. */

@@ -19,7 +19,6 @@ from .._expression._kinds import FrameBase, SeriesBase, constructs, new_frame, n
 from .._operations._bins import OHLC
 from .._operations._group_keys import grouped, labels_of_key
 from .._operations._quantiles import parts_of
-from .._operations._reductions import numbers_of
 from ._group_aggregates import aggregate_method, aggregated, composed_or_reduced, in_partitions, natively
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
@@ -262,7 +261,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
     def _of_numbers(self) -> GroupBy:
         """The same groups, of the columns of numbers and bools only."""
         own = self._own()
-        names = numbers_of(own, True)._names()
+        names = [name for name, dtype in zip(own._names(), own._types()) if dtype.kind in "biufc"]
         return self if names == own._names() else self[names]
 
     def _with(self, **options: Any) -> GroupBy:

@@ -27,7 +27,6 @@ from .._functions._checked_method import CheckedMethod
 from .._functions._rowwise import rowwise
 from .._support._documents import documented
 from .._support._typed import type_with_na
-from .._types._arrow_backed import is_arrow_bool
 from .._types._categories import as_values, is_ordered
 from ._concat import concat, index_objects
 from ._logical_methods import with_common_scale
@@ -53,8 +52,7 @@ def numbers_of(rows: Any, numeric_only: bool | None) -> Any:
     """The columns that have numbers, if only those are wanted."""
     if not numeric_only or not hasattr(rows, "columns"):
         return rows
-    return rows[[name for name, of, kind in zip(rows._names(), rows._types(), rows._kinds())
-                 if of.kind in NUMBERS + "c" and not is_arrow_bool(kind)]]
+    return rows[[name for name, of in zip(rows._names(), rows._types()) if of.kind in NUMBERS + "c"]]
 
 
 def along(rows: Any, axis: Any, numeric_only: bool | None) -> Any:
@@ -73,8 +71,6 @@ def of_rows(name: str, rows: Any, **options: Any) -> Any:
     """A value of each row, or of each place in it, which pandas calculates."""
     if name in ("min", "max") and not options.get("numeric_only"):  # to pandas, Decimal objects are not numeric
         rows = with_common_scale(rows)
-    if any(map(is_arrow_bool, rows._kinds())):  # which pandas would get as "boolean"
-        rows = numbers_of(rows, options.get("numeric_only"))
     moves_columns = name in ("shift", "diff")  # which keep their types
     rows = rows if moves_columns else of_one_type(rows)
     places = places_with_gaps(rows) if name in ("sum", "prod", "cumsum", "cumprod") else []

@@ -104,11 +104,6 @@ def with_wide_integers(rows: Any) -> Any:
     return with_columns(rows, dict.fromkeys(narrow_arrow_integers(rows), info(_dtypes.kind_of("Int64")).marked))
 
 
-def is_arrow_bool(kind: int) -> bool:
-    """Unlike its other bools, pandas does not count these as numeric."""
-    return has_arrow_mark(kind) and info(kind).id == _abi.DK_ID_BOOL
-
-
 def with_missing_of(made: Any, times: Any) -> Any:
     """Numbers, bools or strings that pandas made of a column of Arrow-backed times, with <NA> where those are missing."""
     if made.ndim != 1 or times.ndim != 1 or not arrow_times(times) or made.dtype.kind not in "biuf" and not is_str(made.dtype):
