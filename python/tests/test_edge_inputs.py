@@ -91,3 +91,11 @@ def test_query_takes_what_each_row_decides(condition):
     table = pd.DataFrame({"a": [1, 2, 3, 4], "b": [3, 2, 1, 1], "x": [1.0, 2.5, 2.1, 0.5], "s": list("uvvu")})
     wanted = table.query(condition, engine="python")
     pd.testing.assert_frame_equal(lazy(table).query(condition, engine="python").compute(), wanted)
+
+
+@pytest.mark.filterwarnings("ignore:`meta` is not specified")
+@pytest.mark.parametrize("name", [None, "field"])
+def test_rows_of_groups_keep_the_name_of_the_columns(name):
+    table = pd.DataFrame({"k": [1, 2, 1], "x": [1.5, 2.5, 3.5], "y": [4.0, 5.0, 6.0]}).rename_axis(columns=name)
+    made, wanted = (rows.groupby("k")[["x", "y"]].apply(lambda group: group.iloc[0]) for rows in (lazy(table), table))
+    pd.testing.assert_frame_equal(made.compute(), wanted)

@@ -161,6 +161,7 @@ class ByGroup:
         self.key_names = [key.name for key in groups._keys]
         self.index_names = [level.name for level in levels_of(groups._rows)]
         self.is_series, self.names = groups._is_series, own._names()
+        self.axis_name = None if self.is_series else own.columns.name
         self.by = {name: groups._options[name] for name in ("dropna", "sort", "observed", "group_keys")
                    if groups._options.get(name) is not None}
         self.method = function.calls[0][0]
@@ -197,6 +198,7 @@ class ByGroup:
             index = pd.RangeIndex(len(partition))
         start = nkeys + self.nlevels
         data: Any = partition.iloc[:, start:start + nnames].set_axis(self.names, axis=1).set_axis(index)
+        data.columns.name = self.axis_name
         data = data.iloc[:, 0] if self.is_series else data
         if self.method == "filter" and not self.is_series:  # whose function gets the keys, too
             data = with_columns(data, {key.name: key.array for key in keys if key.name not in self.names})
@@ -439,6 +441,9 @@ def example_of(call: ByGroup, example: pd.DataFrame, groups: Any) -> Any:
             made = call(of_two_groups(example))  # it gives a value for each row
         if call.method == "apply" and isinstance(made, pd.DataFrame) and "foo" in list(made.columns):
             return call(first_rows_for(call, together(groups)[0]))  # its labels are values, as those of value_counts() are
+        if call.method == "apply" and made.ndim == 2 and len(made) == 1 and made.index.nlevels == len(groups._keys) and any(
+                is_same_label(made.columns.name, label) for label in labels):
+            made = made.rename_axis(columns=None)  # the row of an only group gives its label to the columns
         if call.method == "apply" and call.is_series and made.index.nlevels > len(groups._keys) == 1:
             key = example["0"].iloc[0]  # which is the name of a group, and so of the level that value_counts() makes of it
             first, *others = made.index.names
