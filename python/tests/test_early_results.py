@@ -1,4 +1,5 @@
 """What cdask reads for its own needs gives a function no row twice, and an early result serves one computation."""
+import collections
 import gc
 
 import numpy as np
@@ -41,7 +42,6 @@ STEPS = {
     "concat": lambda df, package: package.concat([df.word.astype("category")] * 2),
     "groups": lambda df, _: df.astype({"word": "category"}).groupby(["word", "key"], observed=True).size(),
     "merge": lambda df, _: df.astype({"word": "category"}).merge(DATA[["word"]][:1].astype("category")).id,
-    "strings": lambda df, _: df.word.astype("category").str.upper(),
     "ordered": lambda df, _: df.key.astype("category").cat.as_ordered(),
     "renamed": lambda df, _: df.key.astype("category").cat.rename_categories(list("xyz")) == "y",
     "signs": lambda df, package: package.concat([df.id.astype("uint64"), -df.id])}
@@ -55,6 +55,30 @@ def test_a_step_whose_type_depends_on_rows_shares_the_calls_of_the_computation(n
         pd.testing.assert_series_equal(made.compute(), STEPS[name](dd.from_pandas(DATA, 3), dd).compute())
         assert note.ids() == IDS
     assert made.compute().tolist() == STEPS[name](DATA, pd).tolist()
+
+
+def unknown_categories(note, name):
+    return dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:0])[name].astype("category")
+
+
+@pytest.mark.parametrize("use", [lambda one: dd.concat(each for each in [one]), lambda one: dd.concat({0: one}.values()),
+                                 lambda one: cdask.delayed(lambda given: given["a"])(collections.OrderedDict(a=one))])
+def test_a_deferred_step_is_not_lost_in_a_container(note, use):
+    found, expected = (one.cat.set_categories([7, 8]) for one in (unknown_categories(note, "key"), DATA.key.astype("category")))
+    with pytest.warns(UserWarning, match="will get them again"):
+        pd.testing.assert_series_equal(use(found).compute(), expected)
+
+
+@pytest.mark.filterwarnings("ignore:a type was needed")
+def test_programs_can_probe_unknown_categories(note):
+    for keys in (DATA.key.astype("category"), unknown_categories(note, "key")):
+        assert not hasattr(keys, "str")
+        with pytest.raises(ValueError, match="must not include old categories"):
+            keys.cat.add_categories([7])
+        with pytest.raises(ValueError, match="must all be in old categories"):
+            keys.cat.remove_categories([1])
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert unknown_categories(note, "word").str.upper().compute().tolist() == DATA.word.str.upper().tolist()
 
 
 def with_early_result(note):

@@ -1,6 +1,7 @@
 """Which recorded call an object comes from, and how objects are copied and found among arguments."""
 from __future__ import annotations
 
+import copy
 import dataclasses
 import functools
 import weakref
@@ -101,6 +102,9 @@ def origin_of(thing: Any) -> Origin | None:
 
 
 def set_origin(thing: Any, origin: Origin) -> None:
+    """A made-up result needs a handle of its own, which reports the uses that no record has. It may have got that of its input."""
+    if origin.is_provisional and type(handle := handle_of(thing)) is Handle and handle.origin != origin:
+        with_state(thing, {"_handle": copy.copy(handle)})._handle.origin = origin
     _origins[id(thing)] = origin, handle_of(thing), weakref.ref(thing, functools.partial(_origins.pop, id(thing)))
 
 

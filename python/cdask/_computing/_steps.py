@@ -159,9 +159,9 @@ class Step:
             if not (is_changed[position] if position < len(given) else id(thing) not in were_changed):
                 continue
             origin, handle = Origin(self, position, 0), handle_of(thing)
-            set_origin(thing, origin)
             if type(handle) is Handle and handle.origin is None and handle not in handles:
                 handle.origin = origin
+            set_origin(thing, origin)
         return made
 
     def update(self) -> None:

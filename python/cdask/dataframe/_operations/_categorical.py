@@ -8,7 +8,7 @@ import pandas as pd
 from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._computing._collections import compute
-from ..._computing._replay import defers_reading, recorded
+from ..._computing._replay import defers_reading, recorded, require_real_types
 from ..._conversion._dtypes import knows_categories
 from ..._conversion._retyping import with_categories
 from ..._support._absent import missing
@@ -127,8 +127,11 @@ class Categories:
         if pd.api.types.is_list_like(given) and (name != "rename_categories" or isinstance(given, dict)) and (
                 series := beside_categories(self._series, given)) is not self._series:
             return series.cat._made(name, *args, **kwargs)  # type: ignore[no-any-return]
-        if not knows_categories(self._series.dtype) and defers_reading():
-            return self._series
+        if not knows_categories(self._series.dtype):
+            if name in ("add_categories", "remove_categories"):
+                require_real_types()  # programs catch the ValueError for a category that is present or absent
+            if defers_reading():
+                return self._series
         categories = self.categories
         example = pd.Series(pd.Categorical(categories[[0, 0]] if len(categories) else [None, None], categories, self.ordered),
                             name=self._series.name)

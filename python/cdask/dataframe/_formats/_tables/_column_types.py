@@ -12,6 +12,7 @@ import pyarrow as pa
 
 from .... import _abi
 from ...._binding._warnings import advise
+from ...._computing._replay import require_real_types
 from ...._conversion import _carried, _dtypes, _labels, _logical, _nested
 from ...._conversion._uuids import UUID
 from ...._support._pandas_versions import is_str
@@ -90,6 +91,7 @@ def schema_of(call: str, rows: Any) -> pa.Schema:
         if of is None:
             raise refuse_type(call, name, "Python objects" if dtype.kind == "O" else dtype, "a table")
         fields.append(pa.field(name, table_type(of)))
+    require_real_types()  # a catalog gets the schema before the computation begins
     return pa.schema(fields)
 
 
