@@ -102,7 +102,7 @@ def origin_of(thing: Any) -> Origin | None:
 
 
 def set_origin(thing: Any, origin: Origin) -> None:
-    """A made-up result needs a handle of its own, which reports the uses that no record has. It may have got that of its input."""
+    """A made-up result needs a handle of its own, which reports the uses that no record has. It may have its input's."""
     if origin.is_provisional and type(handle := handle_of(thing)) is Handle and handle.origin != origin:
         with_state(thing, {"_handle": copy.copy(handle)})._handle.origin = origin
     _origins[id(thing)] = origin, handle_of(thing), weakref.ref(thing, functools.partial(_origins.pop, id(thing)))
