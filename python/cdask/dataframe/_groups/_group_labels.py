@@ -180,19 +180,10 @@ def in_order_of_appearance(groups: Any, made: Any, of_nothing: list[Any]) -> Any
     return ordered if groups._options.get("as_index", True) else with_keys_as_columns(ordered)
 
 
-def with_all_categories(aggregate: pd.Series, distinct: pd.Series) -> pd.Series:
-    return aggregate.cat.set_categories(distinct.cat.categories)
-
-
-with_all_categories.needs_all = with_all_categories.keeps_rows = True  # type: ignore[attr-defined]
-
-
 def in_order_like(aggregate: Any, column: Any) -> Any:
-    """First or last values of `column`, with its categories. An aggregate has only the values."""
+    """First or last values of `column`, with its categories if these are listed or ordered. An aggregate has only the values."""
     if not (lists_categories(column.dtype) or is_ordered(column)):
-        if not has_categories(aggregate):
-            return aggregate
-        return rowwise(with_all_categories, aggregate, distinct_before_joins(column), meta=aggregate._example())
+        return aggregate
     if aggregate.dtype != "category":  # unlike astype(), a part of a row key can be made in pieces
         key = made_of("row_key_with_missing", aggregate, [])
         aggregate = made_of("row_key_part", key, [operand(0), operand("category")]).rename(aggregate.name)
