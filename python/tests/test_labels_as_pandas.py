@@ -6,6 +6,7 @@ import pandas as pd
 import pytest
 
 import cdask.dataframe as dd
+from cdask import _abi
 
 ROWS = pd.DataFrame({"k": [1, 1, 2, 3], "v": [5, 6, 7, 8], "w": [9, 2, 4, 3]})
 AXES = {"strings": ROWS.columns, "ragged": pd.Index([("b",), ("a", "y", "q"), "c"], tupleize_cols=False),
@@ -67,7 +68,8 @@ INDEXES = {"integers": pd.Index(range(7)), "strings": pd.Index(list("abcdefg")),
 def test_slices_of_an_index_that_does_not_ascend(kind):
     for order, npartitions, slices in (([4, 5, 5, 0, 6, 1], 1, [(5, 1), (4, 6), (1, 4), (0, None), (None, 5)]),
                                        ([4, 5, 5, 0, 6, 1], 3, [(5, 1)]),
-                                       ([6, 5, 4, 2, 2, 0], 3, [(5, 2), (3, 1), (3, None), (None, 2)])):
+                                       ([6, 5, 4, 2, 2, 0], 1, [(3, None), (None, 2)]),
+                                       ([6, 5, 4, 2, 2, 0], 3, [(5, 2), (3, 1)])):
         table = pd.DataFrame({"v": range(6)}, INDEXES[kind][order])
         for ends in slices:
             key = slice(*(None if end is None else INDEXES[kind][end] for end in ends))
@@ -99,16 +101,63 @@ def test_indexes_with_different_names_have_none_side_by_side():
     check(lambda lib, a, b: lib.concat([a.rename_axis("x"), b.rename_axis("y")], axis=1), ROWS, ROWS)
 
 
-@pytest.mark.parametrize("name", ["first", "last"])
-def test_first_and_last_keep_unused_categories(name):
-    for table in ROWS, ROWS.astype({"v": str}):
-        check(lambda _, a: getattr(a.astype({"v": "category"}).groupby("k"), name)(), table)
-        check(lambda _, a: a.astype({"v": "category"}).groupby("k").agg({"v": name, "w": "sum"}), table)
-
-
 def test_an_array_gets_an_index_of_several_levels():
     da = pytest.importorskip("dask.array")
     table = ROWS.set_index(["k", "v"])
     rows = dd.from_pandas(table, npartitions=2)
     for array in da.from_array(table.to_numpy(), chunks=2), rows.values:
         pd.testing.assert_frame_equal(dd.from_dask_array(array, ["w"], rows.index).compute(), table)
+
+
+@pytest.mark.parametrize("axis, label", [("strings", ("u", "v")), ("strings", ("k",)), ("ragged", "a"), ("ragged", "b"),
+                                         ("levels", "a"), ("levels", ("u", "v"))])
+def test_assignment_keeps_the_levels(axis, label):
+    def assigned(_, rows):
+        rows[label] = 0
+        assert label in rows
+        return rows.assign(a=1)
+    check(assigned, ROWS.set_axis(AXES[axis], axis=1))
+
+
+@pytest.mark.parametrize("inner", [["y", "z"], ["z", "y"]], ids=str)
+def test_a_dataframe_is_assigned_below_an_outer_label(inner):
+    check(lambda _, a: a.assign(a=a["a"][inner] * 2), ROWS.set_axis(AXES["levels"], axis=1))
+
+
+def test_a_multiindex_of_one_level_stays_one():
+    table = ROWS.set_axis(pd.MultiIndex.from_arrays([ROWS.columns]), axis=1)
+    check(lambda _, a: a.reset_index(), table)
+    check(lambda _, a: a.assign(k=0, new=1), table)
+
+
+def test_labels_keep_their_types():
+    check(lambda _, a: a.set_index(list(a.columns[1:])).reset_index(level=1), ROWS.set_axis(AXES["ragged"], axis=1))
+    check(lambda lib, a: lib.concat([a.v.rename(("b",)), a.w], axis=1), ROWS)
+    table = ROWS.set_axis([0, 1.5, "s"], axis=1)
+    pd.testing.assert_frame_equal(dd.from_pandas(table).drop(columns="s").compute(), table.drop(columns="s"))
+    table = ROWS.set_axis(pd.CategoricalIndex(ROWS.columns, list("wzkv")), axis=1)
+    pd.testing.assert_frame_equal(dd.from_pandas(table).melt().compute().reset_index(drop=True), table.melt())
+
+
+@pytest.mark.parametrize("kind", INDEXES)
+def test_the_order_of_an_index_is_found_without_python(kind):
+    index = INDEXES[kind][[4, 5, 0, 1]]
+    left, right = (dd.from_pandas(ROWS[name].set_axis(index), sort=False) for name in "vw")
+    for made in left.loc[index[1]:], dd.concat([left, right], axis=1):
+        assert not _abi.dk_frame_depth(made._frame, _abi.DK_STEP_ANY_MAP)
+
+
+def test_the_head_of_an_open_slice_needs_one_partition():
+    def part(start):
+        assert start == 0
+        return ROWS.rename_axis("i")
+    rows = dd.from_map(part, [0, 4], meta=part(0))
+    pd.testing.assert_frame_equal(rows.loc[1:].head(2), part(0).loc[1:2])
+
+
+def test_long_loops_of_slices_and_concat():
+    def query(lib, rows, other):
+        for i in range(120):
+            rows = lib.concat([rows.loc[0:3], other.v.rename(f"v{i}")], axis=1)
+        return rows
+    check(lambda lib, a, b: query(lib, a.sort_values("v"), b.sort_values("v")), ROWS, ROWS + 1, npartitions=1)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import functools
+import itertools
 from typing import Any
 
 import numpy as np
@@ -48,18 +49,21 @@ def with_names(lazy: Any, names: Any) -> Any:
 
 def with_columns_like(lazy: Any, columns: pd.Index) -> Any:
     """`lazy`, whose labels are those of `columns`, with their names and their dtype."""
-    is_inferred = columns.nlevels > 1 or columns.inferred_type in ("string", "empty") or not len(columns) or (
-        (inferred := _labels.columns_of(lazy._names())).nlevels == 1 and inferred.dtype == columns.dtype)
+    is_inferred = isinstance(columns, pd.MultiIndex) or columns.inferred_type in ("string", "empty") or not len(columns) or (
+        not has_tuples(lazy) and _labels.columns_of(lazy._names()).dtype == columns.dtype
+        # Without the other objects, integers beside floats would be inferred as floats.
+        and not (columns.dtype == object and any(isinstance(label, float) for label in columns)))
     return with_property(with_names(lazy, columns.names), DTYPE, None if is_inferred else columns.dtype)
 
 
 def has_tuples(lazy: Any) -> bool:
-    return _labels.any_tuple(column_strings(lazy._frame))
+    return any(map(isinstance, lazy._names(), itertools.repeat(tuple)))
 
 
 def has_levels(lazy: Any) -> bool:
-    """Whether it is a dataframe whose columns have several levels."""
-    return bool(lazy.ndim == 2 and (has_tuples(lazy) or property_of(lazy._frame, NAMES)) and lazy.columns.nlevels > 1)
+    """Whether it is a dataframe whose columns are a MultiIndex."""
+    may_have = lazy.ndim == 2 and (has_tuples(lazy) or property_of(lazy._frame, NAMES))
+    return bool(may_have) and isinstance(lazy.columns, pd.MultiIndex)
 
 
 def names_below(lazy: Any, label: Any) -> list[Any]:
@@ -67,8 +71,13 @@ def names_below(lazy: Any, label: Any) -> list[Any]:
     return list(_labels.below(label, lazy._names())) if has_levels(lazy) else []
 
 
+def is_new_flat_label(lazy: Any, label: Any) -> bool:
+    """Whether `label` needs a new column though the library finds one: "k" is ("k",) or ("k", "") only among several levels."""
+    return (isinstance(label, tuple) or has_tuples(lazy)) and not _labels.has(lazy._names(), label) and not has_levels(lazy)
+
+
 def flat_like(lazy: Any, sources: list[Any]) -> Any:
-    """`lazy`, whose tuples are labels of one level, unless the columns of one of its `sources` have several."""
+    """`lazy`, whose tuples are labels of one level, unless the columns of one of its `sources` are a MultiIndex."""
     return with_property(lazy, DTYPE, np.dtype(object)) if has_tuples(lazy) and not any(map(has_levels, sources)) else lazy
 
 

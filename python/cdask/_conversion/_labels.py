@@ -219,9 +219,10 @@ def registered_in(names: Iterable[bytes | None]) -> dict[str, Any]:
     return {part: label_of(part) for name in names if name for part in REGISTERED_PART.findall(name.decode())}
 
 
-def any_tuple(names: list[bytes | None]) -> bool:
-    """Whether one of the names stands for a tuple. Each assignment asks this, so other names are not decoded."""
-    return TUPLE.encode() in b"".join(filter(None, names)) and any(isinstance(decoded(name), tuple) for name in names)
+def are_simple(names: list[bytes | None]) -> bool:
+    """Whether none of a dataframe's names stands for a tuple or a shared label. Each new column asks this, so none is decoded."""
+    joined = b"".join(filter(None, names))
+    return ord(TUPLE) not in joined and ord(AGAIN) not in joined
 
 
 def split_parts(text: str) -> tuple[list[str], str]:

@@ -8,6 +8,7 @@ import pandas as pd
 import pyarrow as pa
 
 from .. import _abi, _compute
+from .._binding._lifetime import column_strings
 from .._computing import _replay
 from .._conversion import _arrow, _axes, _carried, _dtypes, _labels, _logical, _words
 from .._conversion._extensions import is_extension
@@ -83,6 +84,15 @@ def only_column(frame, name):
     if len(frame._names()) != 1:
         raise ValueError(f"Cannot set a DataFrame with {len(frame._names())} columns to the single column {name}")
     return frame[frame._names()[0]]
+
+
+def columns_for(labels, frame):
+    """The columns of `frame` that replace those with these labels below an outer level.   Errors: ValueError."""
+    if len(labels) != len(frame._names()):
+        raise ValueError("Columns must be same length as key")
+    if labels.equals(frame.columns):
+        return [frame[name] for name in frame._names()]
+    return [frame[label] if label in frame else np.nan for label in labels]
 
 
 def called_with(rows, function, what):
@@ -640,12 +650,12 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
             values = [value[one] for one in value._names()] if isinstance(value, DataFrame) else [value] * len(name)
             if len(values) != len(name):
                 raise ValueError("Columns must be same length as key")
-            self._handle = self._assigned(dict(zip(name, values)))._handle
+            self._handle = self._assigned(dict(zip(name, values)), True)._handle
             return
         if not _labels.is_label(name):
             raise NotImplementedError("df[...] = value takes column names or a condition: use df = df.mask(condition, value) to "
                                       "change rows, or assign() to set several columns")
-        self._handle = self._assigned({name: value})._handle
+        self._handle = self._assigned({name: value}, True)._handle
 
     def _ipython_key_completions_(self):
         return [name for name in self._names() if isinstance(name, str)]
@@ -670,7 +680,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         return map(_labels.plain, self._names())
 
     def __contains__(self, name):
-        return _labels.has(list(map(_labels.plain, self._names())), name)
+        return _labels.has(list(iter(self)), name) or _axes.has_tuples(self) and _labels.is_label(name) and name in self.columns
 
     def assign(self, **columns):
         """Adds columns, or replaces columns of the same name.
@@ -689,12 +699,13 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
         """
         made = self
         for name, value in columns.items():  # functions are called outside of the recorded call, and so only once
-            made = made._assigned({name: value(made) if callable(value) and not isinstance(value, Delayed) else value})
+            made = made._assigned({name: value(made) if callable(value) and not isinstance(value, Delayed) else value}, True)
         return made
 
     @_replay.recorded
-    def _assigned(self, columns):
-        """assign() for names of any kind."""
+    def _assigned(self, columns, are_labels=False):
+        """assign() for names of any kind. If they `are_labels` of the user's, one of an outer level means all columns below it,
+        and a tuple adds no level."""
         made = self
         for name, value in columns.items():
             if isinstance(value, _outputs.Array):
@@ -703,6 +714,9 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                 value = column_of(made, value)
             value = own_rows(called_with(made, value, f"column {name!r}") if callable(value) else value)
             if isinstance(value, DataFrame):
+                if are_labels and (names := _axes.names_below(made, name)) and made[name].ndim == 2:
+                    made = made._assigned(dict(zip(names, columns_for(made[name].columns, value))))
+                    continue
                 value = only_column(value, name)
             if isinstance(value, pd.Series):
                 value = matched(made, copied(value))
@@ -715,16 +729,18 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                     raise
                 value = matched(self, value)
                 made = made._like(_abi.dk_assign(made._frame, _labels.text_of(name).encode(), value._frame))
-            if _abi.dk_frame_ncolumns(made._frame) > _abi.dk_frame_ncolumns(before._frame) and before._has_several(name):
-                made = before._assigned(dict.fromkeys(_labels.called(name, before._names()), value))
+            frame = made._frame
+            if _abi.dk_frame_ncolumns(frame) == _abi.dk_frame_ncolumns(before._frame):
+                may_be_flat = are_labels and (type(name) is tuple or _abi.dk_frame_axis_property(frame, _axes.DTYPE))
+                if may_be_flat and _axes.is_new_flat_label(before, name):
+                    made = before._assigned({"\x7fnew": value})._renamed([*before._names(), name])
+                    made = _axes.flat_like(_axes.with_names_of(made, before), [before])
+            elif not _labels.are_simple(column_strings(frame)):
+                if names := _labels.called(name, before._names()) or are_labels and _axes.names_below(before, name):
+                    made = before._assigned(dict.fromkeys(names, value))
+                elif are_labels:
+                    made = _axes.flat_like(made, [before])
         return made
-
-    def _has_several(self, name):
-        """Whether columns share this name."""
-        first = _abi.dk_col(self._frame, _labels.encoded(_labels.numbered(_labels.plain(name), 0)))
-        is_there = not _abi.dk_frame_error(first)  # an exception would cost more than the assignment that asks
-        _abi.dk_forget(first)
-        return is_there and not isinstance(name, _labels.Again)
 
     def items(self):
         """Iterates over the columns.

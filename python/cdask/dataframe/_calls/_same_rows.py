@@ -69,7 +69,7 @@ def labelled(columns: list[Collection], labels: list[Any]) -> DataFrame:
 
 def with_matching_names(frames: list[Any]) -> list[Any]:
     """The library pairs columns by their names, so "k" becomes ("k", "") where another dataframe with levels has that."""
-    if not all(map(_axes.has_levels, reversed(frames))):
+    if not (any(map(_axes.has_tuples, frames)) and all(map(_axes.has_levels, frames))):
         return frames
     padded = {_labels.unpadded(name): name for one in frames for name in one._names() if isinstance(name, tuple)}
     wanted = [[padded.get(name, name) for name in one._names()] for one in frames]

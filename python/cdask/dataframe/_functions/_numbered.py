@@ -14,7 +14,7 @@ from ._rowwise import rowwise
 def numbers_of(rows: Any) -> Any:
     """The number of each row, from 0 over all partitions, as a lazy column with the same rows."""
     frame = rows if rows.ndim == 2 else rows.to_frame("rows")
-    return frame.assign(number=1)["number"].cumsum() - 1
+    return frame._assigned({"number": 1})["number"].cumsum() - 1
 
 
 class Placed:

@@ -61,7 +61,7 @@ def with_renamed_columns(rows: Any, mapper: Any) -> Any:
     labels = [tuple(map(rename, name)) if has_levels and isinstance(name, tuple) and (callable(mapper) or name not in mapper)
               else rename(name) for name in names]
     made = _axes.flat_like(rows._renamed(labels), [rows])
-    return made if has_levels and made.columns.nlevels == 1 else _axes.with_names_of(made, rows)
+    return made if has_levels and not _axes.has_levels(made) else _axes.with_names_of(made, rows)
 
 
 def relabelled(rows: Any, mapper: Any) -> Any:

@@ -17,9 +17,9 @@ from .._calls._arguments import operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._native import native_concat
 from .._calls._same_rows import columns_of, have_other_rows, labelled, with_matching_names
-from .._expression._index_levels import level_names, levels_of
+from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
-from .._functions._level_alignment import concat_by_partition, has_sorted_index, is_plain_index, with_categories_of
+from .._functions._level_alignment import concat_by_partition, is_plain_index, is_taken_as_sorted, with_categories_of
 from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._numbered import numbers_of
@@ -121,11 +121,13 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     if sort:
         made = concat(given, axis, join, ignore_index=ignore_index)
         return made[sorted(made._names(), key=lambda name: (isinstance(name, str), name))] if made.ndim == 2 else made
-    lazy = with_matching_names([operand(one) for one in given])
-    if not any(map(_axes.has_tuples, lazy)) or not side_by_side and lazy[0].ndim == 1:
+    lazy = list(map(operand, given))
+    if not side_by_side and lazy[0].ndim == 1 or not any(map(_axes.has_tuples, lazy)):
         return concatenated(lazy, side_by_side, join, ignore_index)
+    lazy = with_matching_names(lazy)
     frames = [one if one.ndim == 2 else one.to_frame() for one in lazy]
-    if len({one.columns.nlevels for one in frames if one._names()}) > 1:  # whole tuples become labels of one level
+    shapes = {(_axes.has_levels(one), one.columns.nlevels) for one in frames if one._names()}
+    if len(shapes) > 1:  # whole tuples become labels of one level
         lazy, frames = [one._renamed(one.columns.to_flat_index()) if _axes.has_levels(one) else one for one in lazy], []
     return _axes.flat_like(concatenated(lazy, side_by_side, join, ignore_index), frames)
 
@@ -134,13 +136,14 @@ def concatenated(lazy: list[Any], side_by_side: bool, join: str, ignore_index: b
     lazy = with_own_names(lazy) if side_by_side else with_converted_columns(lazy, as_stackable)
     if not side_by_side and not ignore_index and have_other_levels(lazy):
         return by_levels_as_columns(lazy, join)
-    if side_by_side and (joined := concat_by_partition(lazy, join)) is not None:
+    is_join = side_by_side and any(have_other_rows(lazy[0], one) for one in lazy[1:])
+    if is_join and (joined := concat_by_partition(lazy, join)) is not None:
         return joined
     if not ignore_index and len({one._index_type.kind for one in lazy}) > 1:
         lazy = converted(lazy, [INDEX] * len(lazy), as_exact_integers)
-    if side_by_side and may_share_repeated_index(lazy):
+    if is_join and may_share_repeated_index(lazy):
         return joined_unless_index_repeats(lazy, join)
-    if side_by_side and join == "outer" and may_share_unsorted_index(lazy):
+    if is_join and join == "outer" and may_share_unsorted_index(lazy):
         return joined_in_shared_order(lazy)
     return concatenated_natively(lazy, side_by_side, join, ignore_index)
 
@@ -154,7 +157,7 @@ def concatenated_natively(lazy: list[Any], side_by_side: bool, join: str, ignore
         lazy = lazy if side_by_side else with_converted_columns(lazy, as_objects_if_mixed)
         lazy = lazy if ignore_index else with_object_indexes(lazy, of_tuples=not side_by_side)
         made = wrap(native_concat(lazy, side_by_side, join == "inner", ignore_index))
-    if side_by_side and len({tuple(level_names(one)) for one in lazy}) > 1:
+    if side_by_side and have_other_rows(made, lazy[0]) and len({tuple(_axes.level_strings(one._frame)) for one in lazy}) > 1:
         made = made.rename_axis([common_name(level) for level in zip(*map(levels_of, lazy))])
     return with_categories_of(made, lazy) if side_by_side and join == "outer" else made
 
@@ -185,8 +188,7 @@ def with_object_indexes(rows: list[Any], of_tuples: bool) -> list[Any]:
 
 
 def may_share_unsorted_index(frames: list[Any]) -> bool:
-    return any(have_other_rows(frames[0], one) for one in frames) and all(
-        one._names() and one.npartitions == frames[0].npartitions and not has_sorted_index(one) for one in frames)
+    return all(one._names() and one.npartitions == frames[0].npartitions and not is_taken_as_sorted(one) for one in frames)
 
 
 def joined_in_shared_order(frames: list[Any]) -> Any:
@@ -195,8 +197,11 @@ def joined_in_shared_order(frames: list[Any]) -> Any:
     frames = [one if one.ndim == 2 else one.to_frame() for one in frames]
     joined = concatenated_natively([one._assigned({name: numbers_of(columns_of(one)[0])}) for one, name in zip(frames, names)],
                                    True, "outer", False)
-    positions = joined[names].fillna(-1)
-    joined = joined._assigned({names[1]: (positions.min(axis=1) == positions.max(axis=1)).all()})
+    first, *others = columns_of(joined[names].fillna(-1))
+    masks = collections.deque(first == other for other in others)
+    while len(masks) > 1:  # in pairs, so that the expression stays shallow
+        masks.append(masks.popleft() & masks.popleft())
+    joined = joined._assigned({names[1]: masks[0].all()})
     order = joined[names[0]].where(joined[names[1]], numbers_of(joined[names[0]]))
     return joined._assigned({names[0]: order}).sort_values(names[0]).drop(columns=names)
 
@@ -205,13 +210,11 @@ def may_share_repeated_index(frames: list[Any]) -> bool:
     """Whether they may be results of map_partitions() of one dataframe. One partition of groups is left to the join, for which a
     cluster makes it in pieces."""
     first = frames[0]
-    if not any(have_other_rows(first, one) for one in frames) or not all(
-            one.npartitions == first.npartitions and is_plain_index(one) and one.index.dtype == first.index.dtype
-            and can_join(first.index, one) for one in frames):
-        return False
-    is_mapped, is_grouped = (any(_abi.dk_frame_depth(one._frame, kind) for one in frames if not one.known_divisions)
+    is_mapped, is_grouped = (any(_abi.dk_frame_depth(one._frame, kind) and not one.known_divisions for one in frames)
                              for kind in (_abi.DK_STEP_ANY_MAP, _abi.DK_STEP_GROUPBY))
-    return is_mapped and (first.npartitions > 1 or not is_grouped)
+    return is_mapped and (first.npartitions > 1 or not is_grouped) and all(
+        one.npartitions == first.npartitions and is_plain_index(one) and one.index.dtype == first.index.dtype
+        and can_join(first.index, one) for one in frames)
 
 
 def have_equal_indexes(first: pd.Series, *others: pd.Series) -> pd.Series:

@@ -23,8 +23,11 @@ class JoinLabels:
         self.sides, self.labels, self.filled = sides, list[Any](), list[Any]()
         self.suffixes = [(suffix or "").encode() for suffix in suffixes]  # for the library
         left, right = (rows._names() for rows in sides)
-        has_strings = set(map(type, left + right)) <= {str}
-        if how == "leftsemi" or not any(suffixes) or has_strings and all(suffixes) and suffixes[0] != suffixes[1]:
+        self.has_strings = set(map(type, left + right)) <= {str}
+        # With an empty suffix, a column may keep the label of a key that only one side has.
+        is_plain = self.has_strings and suffixes[0] != suffixes[1] and (all(suffixes) or keys[0] == keys[1] or not (
+            {*keys[0], *keys[1]} & set(left) & set(right)))
+        if how == "leftsemi" or not any(suffixes) or is_plain:
             return
         self.keys = [[name_of(key, names) for key in own] for own, names in zip(keys, (left, right))]
         common = {one for one, other in zip(*self.keys) if _labels.are_equal(one, other)}
@@ -44,7 +47,7 @@ class JoinLabels:
     def __call__(self, joined: Any, indicator: str | None = None) -> Any:
         """The library's result with these labels. It needs an `indicator` if any key is `filled`."""
         if not self.labels:
-            return _axes.flat_like(joined, self.sides)
+            return joined if self.has_strings else _axes.flat_like(joined, self.sides)
         columns = dict(zip(joined._names(), columns_of(joined)))
         added = [(i, name, columns.pop(name)) for i, name in enumerate(joined._names()) if name in self.added]
         labels = [*self.labels, *([] if indicator in (None, INDICATOR) else [indicator])]

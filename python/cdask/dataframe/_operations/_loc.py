@@ -10,12 +10,13 @@ import pandas as pd
 
 from ... import _abi
 from ..._binding import _lifetime
-from ..._conversion import _arrow, _carried, _logical
+from ..._conversion import _arrow, _carried, _labels, _logical
 from ..._conversion._pandas_schema import plain_labels
-from .._calls._arguments import is_near, literal
+from .._calls._arguments import is_near, literal, operand
+from .._calls._native import made_of
 from .._expression._kinds import ScalarBase
 from .._functions._gather import gathered
-from .._functions._level_alignment import has_sorted_index
+from .._functions._level_alignment import is_taken_as_sorted
 from .._functions._mapped import divided
 from .._functions._numbered import numbers_of, placed
 from ._dask_collections import is_dask_array
@@ -63,7 +64,7 @@ def of_several_levels(rows: Any, key: Any) -> Any:
     """The same for labels of several parts: a tuple has those of the first levels, unless its second member names columns."""
     if isinstance(key, tuple) and len(key) == 2 and hasattr(rows, "columns"):
         names = key[1]
-        if isinstance(names, (list, slice, pd.Index)) or callable(names) or names in rows:
+        if isinstance(names, (list, slice, pd.Index)) or callable(names) or _labels.has(list(iter(rows)), names):
             rows, key = columns_of(rows, names), key[0]
     key = key(rows) if callable(key) and not isinstance(key, _lifetime.Lazy) else key
     if isinstance(key, ScalarBase):
@@ -179,33 +180,31 @@ def sliced(rows: Any, first: Any, last: Any) -> Any:
 
 
 def in_any_order(rows: Any, by_value: Any, first: Any, last: Any) -> Any:
-    """pandas' slice has the rows from one end to the other. These are the rows `by_value` only if the index ascends. Several
-    partitions are searched for the ends only if no value is between them: as in Dask, sorted files may come in any order."""
-    if first is None and last is None or has_sorted_index(rows) or _abi.dk_frame_has_row_numbers(rows._frame):
+    """pandas' slice has the rows from one end to the other. These are the rows `by_value` only if the index ascends. A search
+    for the ends waits for all partitions, so several are searched only if no value is between the ends."""
+    is_whole = rows.npartitions == 1
+    if first is None and last is None or not is_whole and (first is None or last is None):
+        return by_value
+    dtype = rows._index_type
+    if dtype.kind == "M" and any(isinstance(end, str) for end in (first, last)):  # pandas compares these, too
+        return by_value
+    first, last = index_value(first, dtype, pd.Timedelta), index_value(last, dtype, end_of)
+    if not (is_whole or first > last) or _abi.dk_frame_has_row_numbers(rows._frame) or is_taken_as_sorted(rows):
         return by_value
     labels = rows.index.to_series()
-    if labels.dtype.kind == "M" and any(isinstance(end, str) for end in (first, last)):  # pandas compares these, too
-        return by_value
-    first, last = index_value(first, labels.dtype, pd.Timedelta), index_value(last, labels.dtype, end_of)
-    is_open = first is None or last is None
-    finds_ends = rows.npartitions == 1 or not is_open and first > last
-    if not (is_open or finds_ends):
-        return by_value
+    if isinstance(dtype, pd.PeriodDtype):  # the ends are ordinals, and astype() would need Python on the workers
+        labels = made_of("row_key_part", made_of("row_key_with_missing", labels, []), [operand(0), operand("int64")])
+    numbers = numbers_of(labels)
     descends = labels.is_monotonic_decreasing & ~labels.is_monotonic_increasing
     mask = either(descends, is_within(labels, last, first), is_within(labels, first, last))
-    if finds_ends:
-        numbers = numbers_of(labels)
-        starts, stops = (numbers if end is None else numbers[is_within(labels, end, end)] for end in (first, last))
-        mask = either(is_one_run(starts) & is_one_run(stops), is_within(numbers, starts.min(), stops.max()), mask)
-    return rows[mask]
+    starts, stops = (numbers if end is None else numbers[is_within(labels, end, end)] for end in (first, last))
+    return rows[either(is_one_run(starts) & is_one_run(stops), is_within(numbers, starts.min(), stops.max()), mask)]
 
 
 def index_value(end: Any, dtype: Any, duration_of: Any) -> Any:
     """A valid end of a slice, as a value that can be compared with the index."""
     if end is None:
         return None
-    if isinstance(dtype, pd.PeriodDtype):
-        return pd.Period(ordinal=end, freq=dtype.freq)
     if dtype.kind == "m" and isinstance(end, str):
         return duration_of(end)
     return pd.Timestamp(end) if dtype.kind == "M" else end

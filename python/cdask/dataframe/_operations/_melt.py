@@ -61,5 +61,7 @@ def melted(frame: Any, kept: list[Any], stacked: list[Any], var_name: Any, value
         typed = [pd.Series(level, dtype=of) for level, of in zip(levels, like.dtypes.iloc[len(kept):-1], strict=False)]
         variables = [rowwise(functools.partial(labels_at, labels=labels), made["variable"], meta=example_of(labels))
                      for labels in typed]
+    elif isinstance(dtype := like.dtypes.iloc[-2], pd.CategoricalDtype):
+        variables = [made["variable"].astype(dtype)]
     made = side_by_side([*(made[name] for name in ids), *variables, made["value"]], list(like.columns))
     return _axes.with_columns_like(made, like.columns)

@@ -92,8 +92,10 @@ class Partitioned(Collection):
         The row selector is an index value, a list of them, a slice that includes both ends, or a lazy boolean Series. A dataframe
         also accepts a column selector. On a timestamp index, a string selects the whole period that it names, such as a year,
         month, day or hour. If the divisions are known, only the partitions that can match are computed. The result is a DataFrame
-        or Series even for a single row. An index value that does not exist raises KeyError. If the index is not sorted, a slice
-        returns all rows whose index values lie between its ends.
+        or Series even for a single row. An index value that does not exist raises KeyError.
+
+        A slice of one partition, or one whose start is greater than its stop, returns the rows from one end to the other, as in
+        pandas. Other slices, and those that pandas refuses, return all rows whose index values lie between the ends.
 
         Follows :attr:`pandas.DataFrame.loc`."""
         return Loc(self)

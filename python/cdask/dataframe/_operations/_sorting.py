@@ -254,7 +254,7 @@ class Sorting(Collection):
         rows: Any = self
         if not drop and (name is not None or is_series and rows.name is None):
             rows = rows.rename(0 if name is None else name)  # the number, as for pandas
-        called, nlevels = _labels.listed(names), _abi.dk_frame_index_nlevels(self._frame)
+        called, nlevels = [] if names is None else _labels.listed(names), _abi.dk_frame_index_nlevels(self._frame)
         if names is not None and not drop and len(called) != nlevels:
             raise ValueError(f"reset_index(): {len(called)} names for an index of {nlevels} levels")
         if level is not None:
@@ -265,7 +265,7 @@ class Sorting(Collection):
             return moved(self, lambda own: own._like(_abi.dk_reset_index(own._frame, True)))
         made = moved(rows, lambda own: new_frame(_abi.dk_reset_index(own._frame, False)))
         made = made if names is None else _axes.with_names_of(made._renamed([*called, *self._names()]), self)
-        return _axes.flat_like(made, [rows.to_frame() if is_series else rows])
+        return _axes.flat_like(made, [rows.to_frame() if is_series else rows]) if _axes.has_tuples(made) else made
 
 
 def with_level_columns(rows: Any, positions: set[int], names: list[Any]) -> Any:
@@ -277,7 +277,7 @@ def with_level_columns(rows: Any, positions: set[int], names: list[Any]) -> Any:
     for name in columns:
         if _labels.has(frame._names(), name):
             raise ValueError(f"cannot insert {name}, already exists")
-    return frame._assigned(columns)[[*columns, *frame._names()]]
+    return _axes.flat_like(frame._assigned(columns)[[*columns, *frame._names()]], [frame])
 
 
 class Labelling(Collection):
