@@ -2,6 +2,7 @@
 import pickle
 import queue
 
+import numpy as np
 import pandas as pd
 import pyarrow as pa
 import pytest
@@ -10,6 +11,7 @@ import cdask.dataframe as dd
 
 LARGE = 2**62 + 1
 ADVICE = 'astype\\("float64"\\)'
+OPERATORS = ("mul", "add", "sub", "pow", "filter")
 CALLS = {"mul": lambda df: df.n * 4, "add": lambda df: df.n + df.n, "sub": lambda df: -df.n - df.n, "pow": lambda df: df.n ** 2,
          "filter": lambda df: df.k[df.n * 2 > 0], "sum": lambda df: df[["n"]].sum(), "prod": lambda df: df[["n"]].prod(),
          "cumsum": lambda df: df.n.cumsum(), "cumprod": lambda df: df.cumprod().n,
@@ -63,7 +65,8 @@ def test_products_with_known_nulls(call):
         call(from_arrow(rows_of(LARGE, None), None)).compute()
 
 
-@pytest.mark.parametrize("call", [*CALLS.values(), lambda df: df.n.mul(df.n, fill_value=1),
+@pytest.mark.parametrize("call", [*(CALLS[name] for name in CALLS if name not in OPERATORS), lambda df: df * [1, 4],
+                                  lambda df: df.persist().n * 4, lambda df: df.n.mul(df.n, fill_value=1),
                                   lambda df: df.assign(m=df.n).sum(axis=1)])
 def test_an_overflow_after_filling_is_warned_of(tmp_path, call):
     with pytest.warns(UserWarning, match="wrapped around"):
@@ -77,6 +80,57 @@ def test_the_warning_of_a_worker_reaches_the_client(tmp_path, package):
         client.subscribe_topic("warn", events.put)
         (from_csv(rows_of(LARGE, None), tmp_path).n.fillna(0) * 4).compute()
         assert "wrapped around" in pickle.loads(events.get(timeout=60)[1]["message"])
+
+
+@pytest.mark.parametrize("name", OPERATORS)
+@pytest.mark.parametrize("clean", [lambda df: df.fillna(1), lambda df: df.dropna(), lambda df: df[df.n > 0],
+                                   lambda df: df.fillna(1)[df.k == 0] // 1])
+@pytest.mark.parametrize("source", [from_csv, from_function])
+def test_nulls_count_after_they_are_filled_or_dropped(tmp_path, source, clean, name):
+    call, complete, rows = CALLS[name], rows_of(LARGE, 1), rows_of(LARGE, 1)
+    rows.loc[49, ["k", "n"]] = 0, None
+    assert call(clean(source(complete, tmp_path))).compute().tolist() == call(clean(complete.astype("int64"))).tolist()
+    df = clean(source(rows, tmp_path))
+    with pytest.raises(OverflowError, match=ADVICE):
+        call(df).compute()
+    assert call(df.astype("int64")).compute().tolist() == call(clean(rows).astype("int64")).tolist()
+
+
+def test_narrow_integers_in_arithmetic_by_pandas():
+    table = pa.table({"n": pa.array([100, 1, 2, None], pa.int8()), "s": list("abcd")})
+    df = dd.from_arrow(table).repartition(npartitions=2)
+    for call in (lambda df: df * 4, lambda df: [4] * df[["n"]]):
+        assert call(df).n.compute().dropna().tolist() == call(table.to_pandas()).n.dropna().tolist()
+    with pytest.raises(OverflowError, match=ADVICE):
+        (from_arrow(rows_of(LARGE, None), None) * [1, 4]).compute()
+
+
+@pytest.mark.parametrize("dtype", ["int8", "uint8", "uint64"])
+@pytest.mark.parametrize("call", [lambda df: df.n - 9, lambda df: 9 - df.n, lambda df: df.n - df.n.max(),
+                                  lambda df: df.n.sub(9, fill_value=1), lambda df: df.max() * 4, lambda df: (df * 4).n])
+def test_arrow_backed_integers_with_a_scalar(dtype, call):
+    rows = pd.DataFrame({"n": pd.array([100, 3], f"{dtype}[pyarrow]"), "s": ["a", "b"]})
+    assert call(dd.from_pandas(rows, npartitions=2)).compute().tolist() == call(rows).tolist()
+
+
+@pytest.mark.parametrize("dtype, value", [("int8", 100), ("uint32", 2**31), ("int64", LARGE)])
+def test_an_overflow_of_arrow_backed_integers_is_an_error(dtype, value):
+    values = pd.Series([value, 3], dtype=f"{dtype}[pyarrow]")
+    lazy = dd.from_pandas(values, npartitions=2)
+    with pytest.raises(pa.ArrowInvalid):
+        values + values
+    with pytest.raises(OverflowError, match=ADVICE):
+        (lazy + lazy).compute()
+    assert (lazy[lazy < 9] * lazy[lazy < 9]).compute().tolist() == [9]
+    assert np.square(lazy).compute().tolist() == np.square(values).tolist()
+
+
+@pytest.mark.parametrize("name", ["cumsum", "cumprod", "diff"])
+def test_windows_of_arrow_backed_integers(name):
+    small, large = (pd.DataFrame({"n": [n, n, -n, None]}, dtype="int64[pyarrow]") for n in (5, LARGE))
+    assert getattr(dd.from_pandas(small, npartitions=2), name)().n.compute().tolist() == getattr(small, name)().n.tolist()
+    with pytest.raises(OverflowError, match=ADVICE):
+        getattr(dd.from_pandas(large, npartitions=2), name)().compute()
 
 
 def test_differences_with_known_nulls():
@@ -99,7 +153,7 @@ def test_expressions_that_pandas_computes(tmp_path, call):
     assert call(from_arrow(rows, None)).compute().dropna().tolist() == call(rows.astype("float64")).dropna().tolist()
     with pytest.raises(OverflowError, match=ADVICE):
         call(from_arrow(rows_of(LARGE, None), None)).compute()
-    with pytest.warns(UserWarning, match="wrapped around"):
+    with pytest.raises(OverflowError, match=ADVICE):
         call(from_csv(rows_of(LARGE, None), tmp_path).fillna(1)).compute()
     with pytest.raises(NotImplementedError, match="needs all rows"):
         from_arrow(rows, None).eval("n - n.mean()")

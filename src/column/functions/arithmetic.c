@@ -33,8 +33,8 @@ static dk_status checked_kernel(const struct column_function *function,
 static dk_status checked_rule(struct function_use *use, dk_error *err)
 {
     dk_type type = use->inputs[0].type;
-    if ((type != DK_INT64 && type != DK_UINT64) || use->inputs[1].type != type)
-        return error_set(err, DK_ETYPE, "%s needs two operands of int64, or two of uint64",
+    if (!type_is_integer(type) || use->inputs[1].type != type)
+        return error_set(err, DK_ETYPE, "%s needs two integers of the same type",
                          use->function->name);
     return binary_rule(use, err);
 }
@@ -65,10 +65,10 @@ const struct column_function arithmetic_functions[] = {
                .fails = FAILS_ON_TIMES, .widens = WIDENS_NARROW),
     ARITHMETIC("pow", "**", OP_POW, NULLS_MAY_ARISE, "The power.", .id = FUNCTION_POW,
                .fails = FAILS_UNLESS_FLOAT, .widens = WIDENS_NARROW, .checked = "checked_pow"),
-    CHECKED("checked_add", "+", OP_ADD, "The sum of 64 bits; an overflow is an error."),
-    CHECKED("checked_sub", "-", OP_SUB, "The difference of 64 bits; an overflow is an error."),
-    CHECKED("checked_mul", "*", OP_MUL, "The product of 64 bits; an overflow is an error."),
-    CHECKED("checked_pow", "**", OP_POW, "The power of 64 bits; an overflow is an error."),
+    CHECKED("checked_add", "+", OP_ADD, "The sum of integers; an overflow is an error."),
+    CHECKED("checked_sub", "-", OP_SUB, "The difference of integers; an overflow is an error."),
+    CHECKED("checked_mul", "*", OP_MUL, "The product of integers; an overflow is an error."),
+    CHECKED("checked_pow", "**", OP_POW, "The power of integers; an overflow is an error."),
     {.name = "checked_total",
      .help = "The integer; an error if its float `estimate` shows that it has wrapped around.",
      .parameters = "estimate",

@@ -5,8 +5,8 @@
 #include "column/functions/functions.h"
 
 #define OVERFLOW_ADVICE                                                                            \
-    "pandas has floats here because values can be missing: convert the column with "               \
-    "astype(\"float64\")"
+    "pandas does not wrap integers that have missing values or are Arrow-backed: convert the "     \
+    "column with astype(\"float64\")"
 
 #define OVERFLOW_WARNING                                                                           \
     "has wrapped around. pandas does the same only if the column never had a missing value: "      \

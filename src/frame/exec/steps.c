@@ -527,13 +527,36 @@ static bool show_call(const struct morsel *morsel, const struct step *step, stru
     return step->function->window(inputs, morsel->vecs[step->out].type, view);
 }
 
+enum { SAW_NULL = 1, SAW_OVERFLOW = 2 };
+
+static atomic_uchar *sightings_of(const struct morsel *morsel)
+{
+    return morsel->sightings ? morsel->sightings : morsel->program->sightings;
+}
+
+/* pandas keeps its floats when nulls are filled or filtered out, and in arithmetic after that. Any
+ * other step, such as a cast, may give it integers again. */
+static void inherit_seen_nulls(const struct morsel *morsel, const struct step *step)
+{
+    atomic_uchar *all = sightings_of(morsel);
+    bool is_call = step->kind == STEP_CALL;
+    int32_t count = step->kind == STEP_TAKE || (is_call && step->function->id == FUNCTION_FILLNA);
+    if (is_call && step->function->widens != WIDENS_NOTHING)
+        count = step->ninputs;
+    for (int32_t i = 0; i < count && !(atomic_load(&all[step->out]) & SAW_NULL); i++) {
+        const struct view *input = morsel_view(morsel, step->inputs[i]);
+        if (type_is_integer(input->type) &&
+            (atomic_load(&all[step->inputs[i]]) & SAW_NULL || view_count_missing(input)))
+            atomic_fetch_or(&all[step->out], SAW_NULL);
+    }
+}
+
 /* Fails once a watched call has seen both a null and an overflow, in any morsels. An overflow alone
- * is warned of, since the nulls may have been filled or dropped, or be in another process. */
+ * is warned of, since the nulls may be in an earlier pass, in unread rows or in another process. */
 static dk_status watch_call(const struct morsel *morsel, const struct step *step,
                             const struct view *results, const dk_task *task, dk_error *err)
 {
-    enum { SAW_NULL = 1, SAW_OVERFLOW = 2 };
-    atomic_uchar *all = morsel->sightings ? morsel->sightings : morsel->program->sightings;
+    atomic_uchar *all = sightings_of(morsel);
     const struct view *inputs[] = {morsel_view(morsel, step->inputs[0]),
                                    morsel_view(morsel, step->inputs[step->ninputs - 1])};
     unsigned char before = atomic_load(&all[step->out]), seen = before;
@@ -562,6 +585,8 @@ static dk_status run_step(struct morsel *morsel, const struct step *step, const 
     struct vec *out = &morsel->vecs[step->out];
     struct view *view = &morsel->views[step->out];
     dk_status status = DK_OK;
+    if (morsel->program->sightings && type_is_integer(out->type))
+        inherit_seen_nulls(morsel, step);
     switch (step->kind) {
     case STEP_LOAD:
         load(morsel, step);

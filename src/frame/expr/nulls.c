@@ -196,6 +196,10 @@ void nulls_of_source(struct col *column, const struct col *persisted)
         column->nulls = NULLS_LIKELY;
     else
         column->nulls = holds_times(column->type) ? NULLS_POSSIBLE : NULLS_UNSEEN;
-    if (persisted && type_is_integer(column->type) && persisted->nulls >= NULLS_POSSIBLE)
+    if (!persisted || !type_is_integer(column->type))
+        return;
+    /* The rows no longer show whether any null was filled. */
+    bool is_filled = persisted->kind == COL_CALL && persisted->function->fills;
+    if (persisted->nulls >= (is_filled ? NULLS_UNSEEN : NULLS_POSSIBLE))
         inherit(column, persisted, NULLS_LIKELY);
 }

@@ -246,6 +246,17 @@ static bool is_renamed_type(const struct function_use *use)
     return type_plain(use->type) == use->inputs[0].type && use->function->id == FUNCTION_ASTYPE;
 }
 
+/* Whether pandas may cast floats to integers here, after their nulls were filled or dropped. Such a
+ * cast stays a step, so that later operators may wrap around (exec/steps.c). */
+static bool ends_unseen_nulls(const struct function_use *use, const struct col *column)
+{
+    return use->function->id == FUNCTION_ASTYPE && use->type == type_plain(use->type) &&
+           type_is_integer(use->type) &&
+           column->nulls >= (type_is_nullable(column->type) ? NULLS_UNKNOWN : NULLS_UNSEEN) &&
+           column->nulls < NULLS_LIKELY && column->kind != COL_INDEX &&
+           (column->kind != COL_SOURCE || column->rows->regroup);
+}
+
 /* The same values: as the column itself, if it has the type. */
 static dk_status retype(dk_context *dk, const struct col *column, dk_type type,
                         const struct col **out, dk_error *err)
@@ -270,7 +281,8 @@ static dk_status call(dk_context *dk, struct calling *calling, struct meeting *m
         type =
             nullable_result(meeting->function, meeting->inputs, meeting->count, calling->use.type);
     bool is_first = calling->use.is_first || has_nothing_to_fill(&calling->use, meeting);
-    if (is_first || is_renamed_type(&calling->use))
+    if ((is_first || is_renamed_type(&calling->use)) &&
+        !ends_unseen_nulls(&calling->use, meeting->inputs[0]))
         return retype(dk, meeting->inputs[0], is_first ? meeting->inputs[0]->type : type, out, err);
     if (date32_narrow_inputs(dk->expressions, meeting->function, meeting->inputs, meeting->count) !=
         DK_OK)

@@ -20,13 +20,12 @@ static dk_status call_checked(dk_context *dk, const struct column_function *func
                               const struct col *inputs[2], const struct col **out, dk_error *err)
 {
     dk_type type = (*out)->type;
-    if (type != DK_INT64 && type != DK_UINT64)
-        return DK_OK;
     for (int i = 0; i < 2; i++) {
-        if (inputs[i]->type != type)
-            DK_TRY(column_cast(dk, type, &inputs[i], err));
+        if (type_plain(inputs[i]->type) != type_plain(type))
+            DK_TRY(column_cast(dk, type_plain(type), &inputs[i], err));
     }
-    return column_call(dk, function_find(function->checked), inputs, 2, out, err);
+    DK_TRY(column_call(dk, function_find(function->checked), inputs, 2, out, err));
+    return column_mark(dk, *out, type, out, err);
 }
 
 static dk_status watch_call(dk_context *dk, const struct col **call, dk_error *err)
@@ -49,25 +48,48 @@ static bool is_scalar(const struct col *column)
     return !column->rows || column->kind == COL_SCALAR || column->rows->is_reduced;
 }
 
-/* Arrow takes a scalar as int64 or float64, and its reductions give Python's numbers. */
+/* The type of a column, or of the values that it reduces. */
+static dk_type type_of_values(const struct col *column)
+{
+    return column->kind == COL_AGGREGATE && column->a ? column->a->type : column->type;
+}
+
+static bool is_arrow_number(const struct col *column)
+{
+    dk_type type = type_of_values(column);
+    return type_is_arrow(type) && type_is_nullable(type) && type_is_number(type_plain(type));
+}
+
+static dk_status cast_with_mark(dk_context *dk, dk_type type, const struct col **column,
+                                dk_error *err)
+{
+    bool is_arrow = type_is_arrow((*column)->type);
+    DK_TRY(column_cast(dk, type, column, err));
+    return is_arrow ? column_mark(dk, *column, type_with_arrow(type_with_na(type)), column, err)
+                    : DK_OK;
+}
+
+/* Arrow takes a scalar as int64 or float64, and its reductions give Python's numbers. uint64 stays
+ * where the result cannot be negative, and where pandas accepts values beyond int64. */
 static dk_status widen_arrow_operand(dk_context *dk, const struct column_function *function,
-                                     const struct col **operand, const struct col *other,
+                                     const struct col **operand, const struct col **other,
                                      dk_error *err)
 {
-    const struct col *column = *operand;
-    const struct col *values = column->kind == COL_AGGREGATE && column->a ? column->a : column;
-    dk_type own = type_plain(column->type), scalar = type_plain(other->type), wide = DK_INT64;
-    if (!type_is_arrow(values->type) || !type_is_nullable(values->type) || !is_scalar(other))
+    dk_type own = type_plain((*operand)->type), scalar = type_plain((*other)->type);
+    if (!is_arrow_number(*operand) || !is_scalar(*other))
         return DK_OK;
     if (own == DK_FLOAT32 && type_is_float(scalar))
-        wide = DK_FLOAT64;
-    else if (!function->checked || !type_is_integer(own) || type_nbytes(own) == 8 ||
-             !type_is_integer(scalar))
+        return cast_with_mark(dk, DK_FLOAT64, operand, err);
+    if (!function->checked || !type_is_integer(own) || !type_is_integer(scalar) ||
+        (scalar == DK_UINT64 && (*other)->kind == COL_LITERAL && type_nbytes(own) == 8))
         return DK_OK;
-    DK_TRY(column_cast(dk, wide, operand, err));
-    return type_is_arrow(column->type)
-               ? column_mark(dk, *operand, type_with_arrow(type_with_na(wide)), operand, err)
-               : DK_OK;
+    if (type_nbytes(own) < 8)
+        return cast_with_mark(dk, DK_INT64, operand, err);
+    if (own != DK_UINT64 || function->widens != WIDENS_UNSIGNED ||
+        (is_scalar(*operand) && type_plain(type_of_values(*operand)) == DK_UINT64))
+        return DK_OK;
+    DK_TRY(cast_with_mark(dk, DK_INT64, operand, err));
+    return cast_with_mark(dk, DK_INT64, other, err);
 }
 
 dk_status widening_call(dk_context *dk, const struct column_function *function,
@@ -77,8 +99,11 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
     const struct col *met[FUNCTION_INPUTS_MAX];
     bool needs_check = false;
     DK_TRY(columns_meet(dk, function, inputs, ninputs, met, err));
+    bool is_arrow = is_arrow_number(met[0]) || is_arrow_number(met[ninputs - 1]);
     for (int i = 0; i < 2 && ninputs == 2; i++)
-        DK_TRY(widen_arrow_operand(dk, function, &met[i], met[1 - i], err));
+        DK_TRY(widen_arrow_operand(dk, function, &met[i], &met[1 - i], err));
+    if (is_arrow && function->id == FUNCTION_NEG && type_is_unsigned(type_plain(met[0]->type)))
+        DK_TRY(cast_with_mark(dk, DK_INT64, &met[0], err));
     if (function->widens == WIDENS_NOTHING) {
         DK_TRY(column_call(dk, function, met, ninputs, out, err));
         return watch_call(dk, out, err);
@@ -99,6 +124,11 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
             DK_TRY(column_cast(dk, DK_INT64, &met[i], err));
     }
     DK_TRY(column_call(dk, function, met, ninputs, out, err));
+    dk_type type = (*out)->type;
+    if (is_arrow) /* Arrow's operators fail on an overflow */
+        needs_check = type_is_integer(type_plain(type));
+    else if (type != DK_INT64 && type != DK_UINT64)
+        needs_check = false;
     return needs_check && function->checked ? call_checked(dk, function, met, out, err)
                                             : watch_call(dk, out, err);
 }

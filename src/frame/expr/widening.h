@@ -11,7 +11,7 @@
 /* column_call(), but narrow integers that can be missing are computed as int64, and an overflow of
  * 64 bits beside such integers is an error when it is computed. Where only computing shows whether
  * there are nulls, the call keeps its type and is watched. Narrow Arrow-backed numbers get 64 bits
- * beside a scalar, as in pandas. */
+ * beside a scalar, and an overflow of Arrow-backed integers is an error, as in pandas. */
 dk_status widening_call(dk_context *dk, const struct column_function *function,
                         const struct col *const *inputs, int32_t ninputs, const struct col **out,
                         dk_error *err) DK_NODISCARD;

@@ -7,12 +7,14 @@ from typing import Any
 from ... import _abi
 from ..._conversion import _dtypes
 from ..._conversion._retyping import cast
+from ..._conversion._type_info import info
 from .._expression._builders import assigned, column_of
 from .._expression._kinds import FrameBase, RowBase, SeriesBase
 from ._arguments import operand
 
 NARROW = frozenset(_abi.dk_type_named(name.encode()) for name in "int8 int16 int32 uint8 uint16 uint32".split())
 INTEGERS = NARROW | {_abi.DK_INT64, _abi.DK_UINT64}
+ARROW_TOTALS = frozenset(info(_abi.dk_type_named(name)).marked for name in (b"Int64", b"UInt64"))
 
 
 def called(name: str, left: Any, right: Any) -> Any:
@@ -103,22 +105,24 @@ def as_floats(lazy: Any) -> Any:
 
 def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = None) -> Any:
     """`totals`, the result of the cumulative method `name` of `terms`, which fail where integers with gaps have wrapped around.
-    They are accumulated within `groups`, if given."""
+    They are accumulated within `groups`, if given. Without groups, Arrow-backed integers fail too, as in pandas."""
     kinds = {"cumsum": INTEGERS - NARROW, "cumprod": INTEGERS}.get(name, frozenset())
+    backed = [key for key, kind in zip(totals._names(), totals._kinds(), strict=True)
+              if kinds and groups is None and kind in ARROW_TOTALS]
     names = [key for i, (key, kind) in enumerate(zip(terms._names(), terms._kinds(), strict=True))
-             if kind in kinds and _abi.dk_frame_column_nulls(terms._frame, i) != _abi.DK_NULLS_NONE]
+             if kind in kinds and _abi.dk_frame_column_nulls(terms._frame, i) != _abi.DK_NULLS_NONE] + backed
     if names and totals.ndim == 2:
         return assigned(totals, {key: checked_totals(column_of(totals, key), column_of(terms, key), name, groups)
                                  for key in names})
     if not names:
         return totals
     if name == "cumsum":  # subtracting the last term from a sum that has wrapped around overflows, too
-        prefix = "checked_" if has_gaps(terms) else "widened."
+        prefix = "checked_" if has_gaps(terms) and not backed else "widened."
         return totals._like(called(f"{prefix}add", totals._like(called(f"{prefix}sub", totals, terms)), terms))
     factors = cast(terms, _abi.DK_FLOAT64)
     grouped = factors if groups is None else groups._of(factors)
     estimates = factors._like(_abi.dk_cumprod(grouped._frame))
-    return totals._like(called("checked_total" if has_gaps(terms) else "widened.with_estimate", totals, estimates))
+    return totals._like(called("checked_total" if has_gaps(terms) or backed else "widened.with_estimate", totals, estimates))
 
 
 def places_with_gaps(thing: Any) -> dict[int, bool]:

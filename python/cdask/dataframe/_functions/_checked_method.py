@@ -4,6 +4,7 @@ from __future__ import annotations
 import ast
 import contextlib
 import re
+from collections.abc import Callable
 from typing import Any
 
 import pandas as pd
@@ -14,12 +15,29 @@ from ._methods import Method
 def with_floats(operand: Any, places: dict[int, bool]) -> Any:
     if not places:
         return operand
-    return operand.astype("float64" if operand.ndim == 1 else dict.fromkeys(operand.columns[list(places)], "float64"))
+    if operand.ndim == 1:
+        return operand.astype("float64")
+    floats = operand.copy(deep=False)
+    for i in places:
+        floats.isetitem(i, operand.iloc[:, i].astype("float64"))
+    return floats
+
+
+def check(name: str, made: Any, estimates: Any, places: list[dict[int, bool]]) -> None:
+    """Fails where an integer result is far from that in floats. It only warns unless a column is known to have
+    nulls. `places` has the places_with_gaps() of each operand."""
+    for (_, column), (_, estimate) in zip(pd.DataFrame(made).items(), pd.DataFrame(estimates).items(), strict=True):
+        if column.dtype.kind in "iu" and ((column - estimate).abs() > 2.0**(8 * column.dtype.itemsize - 2)).any():
+            message = (f"a result of {name}() has wrapped around in {column.dtype}, and pandas has floats here "
+                       'if values can be missing: convert the column with astype("float64")')
+            if any(any(one.values()) for one in places):
+                raise OverflowError(message)
+            from ...distributed.said import warn
+            warn(message)
 
 
 class CheckedMethod(Method):
-    """Fails where an integer result is far from that in floats. It only warns unless a column is known to have
-    nulls. `places` has the places_with_gaps() of each operand."""
+    """A method whose results go through check()."""
 
     def __init__(self, name: str, places: list[dict[int, bool]]) -> None:
         super().__init__(None, name)
@@ -27,15 +45,21 @@ class CheckedMethod(Method):
 
     def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
         made = super().__call__(thing, *args, **kwargs)
-        estimates = super().__call__(*map(with_floats, (thing, *args), self.places), **kwargs)
-        for (_, column), (_, estimate) in zip(pd.DataFrame(made).items(), pd.DataFrame(estimates).items(), strict=True):
-            if column.dtype.kind in "iu" and ((column - estimate).abs() > 2.0**62).any():
-                message = (f"a result of {self.__name__}() has wrapped around in {column.dtype}, and pandas has floats here "
-                           'if values can be missing: convert the column with astype("float64")')
-                if any(any(one.values()) for one in self.places):
-                    raise OverflowError(message)
-                from ...distributed.said import warn
-                warn(message)
+        check(self.__name__, made, super().__call__(*map(with_floats, (thing, *args), self.places), **kwargs), self.places)
+        return made
+
+
+class CheckedOperator:
+    """The same for an operator of a dataframe."""
+
+    def __init__(self, operation: Callable[..., Any], places: list[dict[int, bool]]) -> None:
+        self.operation, self.places, self.__name__ = operation, places, operation.__name__
+
+    def __call__(self, *operands: Any) -> Any:
+        made = self.operation(*operands)
+        if any(of.kind in "iu" for of in made.dtypes):
+            with contextlib.suppress(TypeError):  # strings and decimals do not combine with floats
+                check(self.__name__, made, self.operation(*map(with_floats, operands, self.places)), self.places)
         return made
 
 

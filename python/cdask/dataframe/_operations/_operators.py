@@ -4,6 +4,7 @@ import functools
 import math
 import operator
 from decimal import Decimal
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -24,7 +25,7 @@ from .._calls._stored_values import stored_value
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_row
 from .._functions._dispatch import dispatch
 from .._functions._level_alignment import aligned, with_paired_columns
-from .._functions._checked_method import CheckedMethod
+from .._functions._checked_method import CheckedMethod, CheckedOperator
 from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
@@ -38,6 +39,7 @@ from ._ordered import compared
 
 SYMBOLS = {"add": "+", "sub": "-", "mul": "*", "truediv": "/", "floordiv": "//", "mod": "%", "pow": "**", "eq": "==", "ne": "!=",
            "lt": "<", "le": "<=", "gt": ">", "ge": ">="}
+OVERFLOWING = ("add", "sub", "mul", "pow")
 CONSTANTS = (int, float, str, datetime.date)  # the usual operands, which have nothing to align or to convert
 RANK = {"DataFrame": 4, "Series": 3, "Index": 2, "Row": 1, "NamedRow": 1, "Scalar": 0}
 
@@ -186,6 +188,14 @@ def by_levels(self, other, axis=None, level=None):
     return aligned(*with_paired_columns(self, other), level)
 
 
+def widened(name: str, lazy: Any, other: Any) -> tuple[Any, Any, list[dict[int, bool]]]:
+    """The operands for pandas' arithmetic on partitions, and the positions of their columns that may still wrap around."""
+    lazy, other = for_arithmetic(lazy), for_arithmetic(other)
+    if isinstance(lazy, RowsBase) and not isinstance(other, RowsBase):
+        lazy = with_wide_integers(lazy, is_signed=name == "sub")
+    return lazy, other, [places_with_gaps(lazy), places_with_gaps(other)]
+
+
 def matched(name, self, other, axis=None, fill_value=None):
     """The result of an operator whose parameters make a difference, as pandas finds it; None: they make none.
     Errors: ValueError."""
@@ -201,10 +211,8 @@ def matched(name, self, other, axis=None, fill_value=None):
     options = {"fill_value": fill_value, **({"axis": 0} if of_rows else {})}
     is_matched = of_rows or isinstance(other, (pd.DataFrame, type(self)))
     other = operand(other) if is_matched else other
-    if name.removeprefix("r") in ("add", "sub", "mul", "pow"):
-        self, other = for_arithmetic(self), for_arithmetic(other)
-        self = self if is_matched or not isinstance(self, RowsBase) else with_wide_integers(self)
-        places = [places_with_gaps(self), places_with_gaps(other)]
+    if name.removeprefix("r") in OVERFLOWING:
+        self, other, places = widened(name.removeprefix("r"), self, other)
         if any(places):
             return rowwise_or_aligned(CheckedMethod(name, places), self, other, **options)
     return rowwise_or_aligned(Method(None, name), self, other, **options)
@@ -233,13 +241,20 @@ def with_unit_of_pandas(made, example):
     return made.dt.as_unit(unit)
 
 
+def with_python_integers(row: pd.Series) -> pd.Series:
+    """Among objects, pandas has Python's integers for Arrow-backed columns and floats for those with nulls. Neither wrap."""
+    if row.dtype != object:
+        return row
+    return pd.Series([int(one) if isinstance(one, np.integer) else one for one in row], row.index, object, row.name)
+
+
 def by_pandas(operation, lazy, other, args, kwargs):
     """An operator that pandas computes. None: `other` would not mean for each partition what it means for all rows."""
     if is_placeholder(lazy) or is_placeholder(other):
         return operation(as_numbers(lazy), as_numbers(other))
     if isinstance(lazy, RowBase) and pd.api.types.is_scalar(other):
         operation(lazy._example(), other)  # which raises pandas' errors now
-        return DelayedTable(delayed(operation)(lazy, other))
+        return DelayedTable(delayed(operation)(delayed(with_python_integers)(lazy), other))
     has_columns = type(lazy).__name__ == "DataFrame"
     if isinstance(other, pd.DataFrame) or isinstance(other, pd.Series) and not has_columns:
         other = operand(other)
@@ -250,6 +265,9 @@ def by_pandas(operation, lazy, other, args, kwargs):
     has_options = any(one not in (None, 1, "columns") for one in (*args[:1], kwargs.get("axis"))) and has_columns
     if not fits or has_options or kwargs.get("fill_value") is not None or len(args) > 2:
         return None
+    if has_columns and operation.__name__ in OVERFLOWING:
+        lazy, other, places = widened(operation.__name__, lazy, other)
+        operation = CheckedOperator(operation, places) if any(places) else operation
     return rowwise_or_aligned(operation, lazy, other)
 
 

@@ -64,6 +64,8 @@ def of_columns(function: np.ufunc, inputs: Any) -> Any:
             operands = inputs if dtype.kind == "b" else [converted(one, dtype) for one in inputs]
         if len(operands) == 2:
             made = columns[0]._like(called(name, *operands))
+        elif name == "square" and not isinstance(operands[0].dtype, np.dtype):  # NumPy wraps even Arrow-backed integers
+            made = columns[0]._like(called("mul", operands[0], operands[0]))
         else:  # a product of integers with gaps does not wrap around
             made = operands[0] * operands[0] if name == "square" else made_of(name, operands[0], [])
     except (TypeError, OverflowError):

@@ -99,9 +99,11 @@ def narrow_arrow_integers(rows: Any) -> list[int]:
     return [i for i, of in enumerate(map(arrow_dtype, rows._kinds())) if of is not None and of.kind in "iu" and of.itemsize < 8]
 
 
-def with_wide_integers(rows: Any) -> Any:
-    """Arrow computes with a scalar in int64, but pandas gets nullable integers, which wrap around."""
-    return with_columns(rows, dict.fromkeys(narrow_arrow_integers(rows), info(_dtypes.kind_of("Int64")).marked))
+def with_wide_integers(rows: Any, is_signed: bool) -> Any:
+    """Arrow computes with a scalar in int64, but pandas gets nullable integers, which wrap around. uint64 stays unless the
+    result `is_signed`."""
+    unsigned = [i for i, of in enumerate(map(arrow_dtype, rows._kinds())) if is_signed and of == "uint64[pyarrow]"]
+    return with_columns(rows, dict.fromkeys(narrow_arrow_integers(rows) + unsigned, info(_dtypes.kind_of("Int64")).marked))
 
 
 def with_missing_of(made: Any, times: Any) -> Any:

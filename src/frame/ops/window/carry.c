@@ -268,7 +268,8 @@ static dk_frame column_at(dk_frame x, int32_t i)
     return frame_series(x.dk, x.expression->rows, NULL, x.expression->columns[i]);
 }
 
-/* pandas subtracts floats within groups, and where integers have nulls. */
+/* pandas subtracts floats within groups, and where integers have nulls. Arrow fails on an overflow.
+ */
 static dk_frame unwrap_differences(dk_frame made, dk_frame x, dk_frame before, bool is_grouped)
 {
     const struct dk_expression *all = made.expression;
@@ -284,6 +285,10 @@ static dk_frame unwrap_differences(dk_frame made, dk_frame x, dk_frame before, b
         dk_frame column = column_at(made, i);
         if (input->type == DK_INT64 && (is_grouped || input->nulls >= NULLS_UNSEEN))
             column = unwrap_difference(column, column_at(x, i), column_at(before, i));
+        else if (!is_grouped && type_is_arrow(input->type) && type_is_nullable(input->type) &&
+                 type_is_integer(type_plain(input->type)))
+            column = call_function("checked_sub",
+                                   (dk_frame[]){column_at(x, i), column_at(before, i)}, 2);
         status = frame_check(column, &err);
         if (status == DK_OK)
             out.columns[out.count++] = column.expression->columns[0];
