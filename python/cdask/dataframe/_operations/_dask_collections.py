@@ -200,6 +200,32 @@ def with_dask_meta(rows: Any, clear: Callable[[Any], Any]) -> tuple[Any, Any]:
     return (rows.astype(types), meta.astype(types)) if types else (rows, meta)
 
 
+def rows_at_end(part: Any, division: Any) -> Any:
+    """The rows of a sorted partition whose index value is its upper division."""
+    has_some = (part.index[-1:] == division).any()
+    return part[part.index == division] if has_some else part.iloc[:0].copy()
+
+
+def with_moved_rows(part: Any, leaving: Any, *arriving: Any) -> Any:
+    part = part.iloc[:-len(leaving)] if len(leaving) else part
+    return package("dataframe.dispatch").concat([*filter(len, arriving), part]) if any(map(len, arriving)) else part
+
+
+def within_divisions(name: str, divisions: Sequence[Any]) -> tuple[dict[Any, Any], str]:
+    """Dask's tasks for the partitions called `name`, and their new name. The library lets equal index values lie on both sides
+    of a division. Dask looks for them only after it, so they move there."""
+    from ..._for_dask._dask_api import Task, TaskRef
+
+    ends, moved, last = f"end-{name}", f"divided-{name}", len(divisions) - 2
+    tasks = [Task((ends, i), rows_at_end, TaskRef((name, i)), divisions[i + 1]) for i in range(last)]
+    first = 0  # the first partition whose end has not arrived anywhere
+    for i in range(last + 1):
+        stop = i if i == last or divisions[i] != divisions[i + 1] else first
+        arriving, first = [TaskRef((ends, j)) for j in range(first, stop)], stop
+        tasks.append(Task((moved, i), with_moved_rows, TaskRef((name, i)), TaskRef((ends, i)) if i < last else (), *arriving))
+    return {task.key: task for task in tasks}, moved
+
+
 def dask_rows(rows: Any) -> Any:
     """The reverse: a dataframe or series of Dask's with the same partitions.   Errors: ImportError."""
     frames = package("dataframe")
@@ -207,4 +233,6 @@ def dask_rows(rows: Any) -> Any:
         raise ImportError("to_dask() needs Dask: pip install 'cdask[dask]'")
     rows, meta = with_dask_meta(rows, frames.utils.clear_known_categories) if hasattr(rows._meta, "index") else (rows, rows._meta)
     graph, name = blocks_of(rows, unchanged)
-    return frames.from_graph(dict(graph), meta, rows.divisions, [(name, i) for i in range(rows.npartitions)], "from-cdask")
+    is_divided = rows.npartitions > 1 and rows.known_divisions and hasattr(meta, "index")
+    moves, name = within_divisions(name, rows.divisions) if is_divided else ({}, name)
+    return frames.from_graph({**graph, **moves}, meta, rows.divisions, [(name, i) for i in range(rows.npartitions)], "from-cdask")

@@ -54,7 +54,7 @@ class Arrays(Collection):
         -------
         dask.dataframe.DataFrame or dask.dataframe.Series
             It has the same partitions and divisions. Categories of numbers are computed now. Others are unknown, and cost the
-            first row.
+            first row. Rows whose index value equals a division move to the partition after it, as Dask requires.
 
         Raises
         ------
