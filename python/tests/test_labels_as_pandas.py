@@ -66,9 +66,9 @@ INDEXES = {"integers": pd.Index(range(7)), "strings": pd.Index(list("abcdefg")),
 
 @pytest.mark.parametrize("kind", INDEXES)
 def test_slices_of_an_index_that_does_not_ascend(kind):
-    for order, npartitions, slices in (([4, 5, 5, 0, 6, 1], 1, [(5, 1), (4, 6), (1, 4), (0, None), (None, 5)]),
+    for order, npartitions, slices in (([4, 5, 5, 0, 6, 1], 1, [(5, 1), (6, 4)]),
                                        ([4, 5, 5, 0, 6, 1], 3, [(5, 1)]),
-                                       ([6, 5, 4, 2, 2, 0], 1, [(3, None), (None, 2)]),
+                                       ([6, 5, 4, 2, 2, 0], 1, [(3, 0)]),
                                        ([6, 5, 4, 2, 2, 0], 3, [(5, 2), (3, 1)])):
         table = pd.DataFrame({"v": range(6)}, INDEXES[kind][order])
         for ends in slices:
@@ -79,7 +79,6 @@ def test_slices_of_an_index_that_does_not_ascend(kind):
 def test_slices_of_summaries_and_of_sorted_rows(tmp_path):
     check(lambda _, a: a.describe().loc["min":"max"], ROWS)
     check(lambda _, a: a.groupby("w", sort=False).sum().loc[9:4], ROWS)
-    check(lambda _, a: a.groupby("w").sum().nlargest(3, "v").loc[4:], ROWS)
     ROWS.to_csv(tmp_path / "rows.csv", index=False)
     check(lambda lib: lib.read_csv(tmp_path / "rows.csv").sort_values("w").loc[3:0])
 
@@ -87,14 +86,6 @@ def test_slices_of_summaries_and_of_sorted_rows(tmp_path):
 def test_a_slice_that_pandas_refuses_has_the_values_between_its_ends():
     rows = dd.from_pandas(pd.Series(range(5), [3, 1, 5, 3, 2]), sort=False)
     assert rows.loc[2:4].compute().tolist() == rows.loc[2:3].compute().tolist() == [0, 3, 4]
-
-
-@pytest.mark.parametrize("index", [pd.Index(list("mzab")), pd.CategoricalIndex(list("mzab"), list("zabmq")),
-                                   pd.CategoricalIndex([2, 10, 3, 1], ordered=True), pd.MultiIndex.from_frame(ROWS[["w", "k"]])])
-@pytest.mark.parametrize("npartitions", [1, 2])
-def test_equal_indexes_keep_their_order_side_by_side(index, npartitions):
-    table = ROWS.set_axis(index)
-    check(lambda lib, a, b: lib.concat([a, b.v], axis=1), table, table, npartitions=npartitions)
 
 
 def test_indexes_with_different_names_have_none_side_by_side():
@@ -143,7 +134,7 @@ def test_labels_keep_their_types():
 def test_the_order_of_an_index_is_found_without_python(kind):
     index = INDEXES[kind][[4, 5, 0, 1]]
     left, right = (dd.from_pandas(ROWS[name].set_axis(index), sort=False) for name in "vw")
-    for made in left.loc[index[1]:], dd.concat([left, right], axis=1):
+    for made in left.loc[index[1]:index[2]], dd.concat([left, right], axis=1):
         assert not _abi.dk_frame_depth(made._frame, _abi.DK_STEP_ANY_MAP)
 
 

@@ -32,8 +32,6 @@ from ._rowwise import by_position
 
 KEY = "\x7fkey"
 
-MOST_CHECKED_OPERATORS = 64
-
 
 def is_plain_index(rows: Any) -> bool:
     return _abi.dk_frame_index_nlevels(rows._frame) == 1 and _abi.dk_frame_index_type(rows._frame) != _abi.DK_CATEGORY
@@ -41,16 +39,6 @@ def is_plain_index(rows: Any) -> bool:
 
 def has_categorical_index(rows: Any) -> bool:
     return bool(_abi.dk_frame_index_type(rows._frame) == _abi.DK_CATEGORY)
-
-
-def is_taken_as_sorted(rows: Any) -> bool:
-    """Whether the order of the index goes unchecked. It ascends if it has divisions, or the keys of groups that no step can have
-    moved. A check takes several steps, so one in each round of a long loop would make the expression too deep."""
-    frame = rows._frame
-    noperators = _abi.dk_frame_depth(frame, _abi.DK_STEP_OPERATOR)
-    has_group_keys = _abi.dk_frame_depth(frame, _abi.DK_STEP_GROUPBY) and not (
-        noperators or _abi.dk_frame_depth(frame, _abi.DK_STEP_ANY_MAP))
-    return bool(has_group_keys or noperators > MOST_CHECKED_OPERATORS or rows.known_divisions)
 
 
 def needs_pandas(left: Any, right: Any) -> bool:

@@ -19,10 +19,9 @@ from .._calls._native import native_concat
 from .._calls._same_rows import columns_of, have_other_rows, labelled, with_matching_names
 from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
-from .._functions._level_alignment import concat_by_partition, is_plain_index, is_taken_as_sorted, with_categories_of
+from .._functions._level_alignment import concat_by_partition, is_plain_index, with_categories_of
 from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
-from .._functions._numbered import numbers_of
 from .._functions._rowwise import by_position, rowwise
 from .._types._categories import as_values_unless_equal
 from ._common_types import INDEX, Conversion, as_exact_integers, as_objects_if_mixed, converted
@@ -35,8 +34,8 @@ def concat(dfs: Iterable[Any], axis: int | str = 0, join: str = "outer", ignore_
     """Concatenates dataframes or series, vertically or side by side.
 
     With ``axis=0``, each input keeps its partitions. With ``axis=1``, the rows are aligned on the index. Unless the inputs derive
-    from the same rows, their index values must be unique, and the result is sorted by index if the indexes differ. Results of
-    ``map_partitions`` may have duplicate index values if their indexes are all identical.
+    from the same rows, their index values must be unique, and the result is sorted by index. Results of ``map_partitions`` may
+    have duplicate index values if their indexes are all identical, and then keep their order.
 
     With ``axis=1``, an index of unknown, unordered categories becomes a string index.
 
@@ -143,12 +142,6 @@ def concatenated(lazy: list[Any], side_by_side: bool, join: str, ignore_index: b
         lazy = converted(lazy, [INDEX] * len(lazy), as_exact_integers)
     if is_join and may_share_repeated_index(lazy):
         return joined_unless_index_repeats(lazy, join)
-    if is_join and join == "outer" and may_share_unsorted_index(lazy):
-        return joined_in_shared_order(lazy)
-    return concatenated_natively(lazy, side_by_side, join, ignore_index)
-
-
-def concatenated_natively(lazy: list[Any], side_by_side: bool, join: str, ignore_index: bool) -> Any:
     are_columns = not side_by_side and all(isinstance(one, SeriesBase) for one in lazy)
     wrap = new_series if are_columns else new_frame
     try:
@@ -187,25 +180,6 @@ def with_object_indexes(rows: list[Any], of_tuples: bool) -> list[Any]:
     return [with_index(one, index_objects(one)) for one in rows]
 
 
-def may_share_unsorted_index(frames: list[Any]) -> bool:
-    return all(one._names() and one.npartitions == frames[0].npartitions and not is_taken_as_sorted(one) for one in frames)
-
-
-def joined_in_shared_order(frames: list[Any]) -> Any:
-    """An outer join sorts by the index. As in pandas, the rows keep their order if all indexes are equal."""
-    names = [f"\x7fposition{i}" for i in range(len(frames))]
-    frames = [one if one.ndim == 2 else one.to_frame() for one in frames]
-    joined = concatenated_natively([one._assigned({name: numbers_of(columns_of(one)[0])}) for one, name in zip(frames, names)],
-                                   True, "outer", False)
-    first, *others = columns_of(joined[names].fillna(-1))
-    masks = collections.deque(first == other for other in others)
-    while len(masks) > 1:  # in pairs, so that the expression stays shallow
-        masks.append(masks.popleft() & masks.popleft())
-    joined = joined._assigned({names[1]: masks[0].all()})
-    order = joined[names[0]].where(joined[names[1]], numbers_of(joined[names[0]]))
-    return joined._assigned({names[0]: order}).sort_values(names[0]).drop(columns=names)
-
-
 def may_share_repeated_index(frames: list[Any]) -> bool:
     """Whether they may be results of map_partitions() of one dataframe. One partition of groups is left to the join, for which a
     cluster makes it in pieces."""
@@ -225,7 +199,10 @@ def joined_unless_index_repeats(frames: list[Any], join: str) -> Any:
     """A join refuses index values that repeat. As in pandas, rows go together by position if the indexes are equal. Only the
     computation tells which case it is, so both are planned, and one of them gets no rows."""
     labels, *others = (one.index.to_series() for one in frames)
-    is_by_position = labels.map_partitions(have_equal_indexes, *others, meta=pd.Series([True])).all()
+    are_equal = labels.map_partitions(have_equal_indexes, *others, meta=pd.Series([True])).all()
+    is_sorted = labels.is_monotonic_increasing  # then a join would give the same rows
+    unsorted = rows_if(are_equal & ~is_sorted, labels)
+    is_by_position = are_equal & (is_sorted | (unsorted.nunique(dropna=False) < unsorted.size))
     joined = new_frame(native_concat([rows_if(~is_by_position, one) for one in frames], True, join == "inner"))
     first, *rest = (rows_if(is_by_position, one) for one in frames)
     columns = [*columns_of(first), *(column for one in rest for column in columns_of(by_position(first, one)))]

@@ -16,7 +16,6 @@ from .._calls._arguments import is_near, literal, operand
 from .._calls._native import made_of
 from .._expression._kinds import ScalarBase
 from .._functions._gather import gathered
-from .._functions._level_alignment import is_taken_as_sorted
 from .._functions._mapped import divided
 from .._functions._numbered import numbers_of, placed
 from ._dask_collections import is_dask_array
@@ -175,55 +174,47 @@ def between(rows: Any, first: Any, last: Any) -> Any:
 
 
 def sliced(rows: Any, first: Any, last: Any) -> Any:
+    if first is None and last is None:
+        return rows
     first, last = (computed(end) if isinstance(end, _lifetime.Lazy) else end for end in (first, last))
     return in_any_order(rows, between(rows, first, last), first, last)
 
 
 def in_any_order(rows: Any, by_value: Any, first: Any, last: Any) -> Any:
     """pandas' slice has the rows from one end to the other. These are the rows `by_value` only if the index ascends. A search
-    for the ends waits for all partitions, so several are searched only if no value is between the ends."""
-    is_whole = rows.npartitions == 1
-    if first is None and last is None or not is_whole and (first is None or last is None):
+    for the ends waits for all partitions, so it is made only if no value can be between them."""
+    if first is None or last is None or rows.known_divisions or _abi.dk_frame_has_row_numbers(rows._frame):
         return by_value
     dtype = rows._index_type
     if dtype.kind == "M" and any(isinstance(end, str) for end in (first, last)):  # pandas compares these, too
         return by_value
     first, last = index_value(first, dtype, pd.Timedelta), index_value(last, dtype, end_of)
-    if not (is_whole or first > last) or _abi.dk_frame_has_row_numbers(rows._frame) or is_taken_as_sorted(rows):
+    if not first > last:
         return by_value
     labels = rows.index.to_series()
     if isinstance(dtype, pd.PeriodDtype):  # the ends are ordinals, and astype() would need Python on the workers
         labels = made_of("row_key_part", made_of("row_key_with_missing", labels, []), [operand(0), operand("int64")])
     numbers = numbers_of(labels)
     descends = labels.is_monotonic_decreasing & ~labels.is_monotonic_increasing
-    mask = either(descends, is_within(labels, last, first), is_within(labels, first, last))
-    starts, stops = (numbers if end is None else numbers[is_within(labels, end, end)] for end in (first, last))
-    return rows[either(is_one_run(starts) & is_one_run(stops), is_within(numbers, starts.min(), stops.max()), mask)]
+    starts, stops = (numbers[is_within(labels, end, end)] for end in (first, last))
+    has_ends = is_one_run(starts) & is_one_run(stops)
+    return rows[is_within(numbers, starts.min(), stops.max()) & has_ends | is_within(labels, last, first) & descends]
 
 
 def index_value(end: Any, dtype: Any, duration_of: Any) -> Any:
     """A valid end of a slice, as a value that can be compared with the index."""
-    if end is None:
-        return None
     if dtype.kind == "m" and isinstance(end, str):
         return duration_of(end)
     return pd.Timestamp(end) if dtype.kind == "M" else end
 
 
 def is_within(values: Any, least: Any, greatest: Any) -> Any:
-    """None is an open end. Missing values come after all others."""
-    if greatest is None:
-        return ~(values < least).fillna(False)
-    return (values <= greatest if least is None else (values >= least) & (values <= greatest)).fillna(False)
+    return ((values >= least) & (values <= greatest)).fillna(False)
 
 
 def is_one_run(numbers: Any) -> Any:
     """Whether there are row numbers, and none is left out between them."""
     return (numbers.size > 0) & (numbers - numbers.min() < numbers.size).all()
-
-
-def either(condition: Any, mask: Any, other: Any) -> Any:
-    return mask & condition | other & ~condition
 
 
 def end_of(text: str) -> pd.Timedelta:

@@ -94,8 +94,8 @@ class Partitioned(Collection):
         month, day or hour. If the divisions are known, only the partitions that can match are computed. The result is a DataFrame
         or Series even for a single row. An index value that does not exist raises KeyError.
 
-        A slice of one partition, or one whose start is greater than its stop, returns the rows from one end to the other, as in
-        pandas. Other slices, and those that pandas refuses, return all rows whose index values lie between the ends.
+        A slice whose start is greater than its stop returns the rows from one end to the other, as in pandas. Other slices
+        return all rows whose index values lie between the ends, even if the index is not sorted.
 
         Follows :attr:`pandas.DataFrame.loc`."""
         return Loc(self)
