@@ -187,3 +187,17 @@ def test_pandas_does_not_check_integers_that_are_known_to_have_no_nulls():
     df = dd.from_pandas(rows, npartitions=1)
     assert df.sum(axis=1).compute().tolist() == rows.sum(axis=1).tolist()
     assert df.a.add(df.b, fill_value=0).compute().tolist() == rows.a.add(rows.b, fill_value=0).tolist()
+
+
+@pytest.mark.parametrize("keep", [lambda df: df.persist(), lambda df: pickle.loads(pickle.dumps(df))], ids=["persist", "pickle"])
+@pytest.mark.parametrize("clean", [lambda df: df.fillna(1), lambda df: df.dropna()], ids=["fillna", "dropna"])
+def test_kept_rows_remember_that_they_may_have_had_nulls(tmp_path, clean, keep):
+    with pytest.warns(UserWarning, match="wrapped around"):
+        (keep(clean(from_csv(rows_of(LARGE, None), tmp_path))).n * 4).compute()
+
+
+def test_arrow_backed_integers_with_a_fill_value():
+    lazy = dd.from_pandas(pd.Series([LARGE, None], dtype="int64[pyarrow]"), npartitions=1)
+    assert lazy.add(4, fill_value=1).compute().tolist() == [LARGE + 4, 5]
+    with pytest.raises(OverflowError, match=ADVICE):
+        lazy.mul(4, fill_value=1).compute()

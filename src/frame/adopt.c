@@ -25,15 +25,16 @@ enum entry {
     POSITIONAL,
     HAD_NULLS, /* for each column: whether it is NULLS_LIKELY, which its rows may no longer show */
     FIELD_BOUNDS, /* for each column: its bound if it is NULLS_POSSIBLE, else null */
+    UNSEEN_NULLS, /* for each column: whether it is NULLS_UNSEEN */
     INTEGER_KEYS, /* for each column: whether it is one */
     AXES,         /* one for each dk_axis_property */
     NENTRIES = AXES + NAXIS_PROPERTIES
 };
 static const char *const entries[NENTRIES] = {
-    "is_frame",    "index_type",     "index_name",   "numbered",      "is_reduced",
-    "names",       "types",          "first_pieces", "versions",      "index_is_positional",
-    "had_nulls",   "field_bounds",   "integer_keys", "columns_names", "columns_dtype",
-    "index_dtype", "index_frequency"};
+    "is_frame",      "index_type",   "index_name",     "numbered",     "is_reduced",
+    "names",         "types",        "first_pieces",   "versions",     "index_is_positional",
+    "had_nulls",     "field_bounds", "unseen_nulls",   "integer_keys", "columns_names",
+    "columns_dtype", "index_dtype",  "index_frequency"};
 
 /* ---- describing ---- */
 
@@ -63,6 +64,8 @@ static dk_status describe_column(dk_frame frame, int32_t i, enum entry entry, dk
         return type_to_value(frame.dk, column->type, out);
     if (entry == HAD_NULLS)
         *out = dk_value_bool(column->nulls >= NULLS_LIKELY);
+    else if (entry == UNSEEN_NULLS)
+        *out = dk_value_bool(column->nulls == NULLS_UNSEEN);
     else if (entry == FIELD_BOUNDS)
         *out = column->nulls == NULLS_POSSIBLE ? dk_value_float(column->bound) : dk_value_null();
     else
@@ -138,6 +141,7 @@ static dk_status describe(dk_frame frame, dk_value *values)
     DK_TRY(list_versions(frame, &values[VERSIONS]));
     DK_TRY(list_columns(frame, HAD_NULLS, &values[HAD_NULLS]));
     DK_TRY(list_columns(frame, FIELD_BOUNDS, &values[FIELD_BOUNDS]));
+    DK_TRY(list_columns(frame, UNSEEN_NULLS, &values[UNSEEN_NULLS]));
     DK_TRY(list_columns(frame, INTEGER_KEYS, &values[INTEGER_KEYS]));
     DK_TRY(list_columns(frame, NAMES, &values[NAMES]));
     return list_columns(frame, TYPES, &values[TYPES]);
@@ -288,6 +292,8 @@ static dk_status read_column(dk_context *dk, const struct description *descripti
     dk_value bound = item_of(description, FIELD_BOUNDS, i);
     out->bound = bound.kind == DK_KIND_FLOAT ? bound.as.real : INFINITY;
     out->nulls = bound.kind == DK_KIND_FLOAT ? NULLS_POSSIBLE : NULLS_UNKNOWN;
+    if (is_true(item_of(description, UNSEEN_NULLS, i)))
+        out->nulls = NULLS_UNSEEN;
     if (is_true(item_of(description, HAD_NULLS, i)))
         out->nulls = NULLS_LIKELY;
     if (is_true(item_of(description, INTEGER_KEYS, i)))

@@ -198,8 +198,9 @@ void nulls_of_source(struct col *column, const struct col *persisted)
         column->nulls = holds_times(column->type) ? NULLS_POSSIBLE : NULLS_UNSEEN;
     if (!persisted || !type_is_integer(column->type))
         return;
-    /* The rows no longer show whether any null was filled. */
-    bool is_filled = persisted->kind == COL_CALL && persisted->function->fills;
-    if (persisted->nulls >= (is_filled ? NULLS_UNSEEN : NULLS_POSSIBLE))
+    /* The rows no longer show whether any null was filled or dropped. A column from a pickle has no
+     * rowset. */
+    bool is_derived = persisted->kind != COL_SOURCE || !persisted->rows || persisted->rows->regroup;
+    if (persisted->nulls >= (is_derived ? NULLS_UNSEEN : NULLS_POSSIBLE))
         inherit(column, persisted, NULLS_LIKELY);
 }

@@ -78,7 +78,7 @@ static dk_status widen_arrow_operand(dk_context *dk, const struct column_functio
     dk_type own = type_plain((*operand)->type), scalar = type_plain((*other)->type);
     if (!is_arrow_number(*operand) || !is_scalar(*other))
         return DK_OK;
-    if (own == DK_FLOAT32 && type_is_float(scalar))
+    if (own == DK_FLOAT32 && type_is_float(scalar) && (*other)->kind == COL_LITERAL)
         return cast_with_mark(dk, DK_FLOAT64, operand, err);
     if (!function->checked || !type_is_integer(own) || !type_is_integer(scalar) ||
         (scalar == DK_UINT64 && (*other)->kind == COL_LITERAL && type_nbytes(own) == 8))

@@ -125,8 +125,9 @@ def checked_totals(totals: Any, terms: Any, name: str = "cumsum", groups: Any = 
     return totals._like(called("checked_total" if has_gaps(terms) or backed else "widened.with_estimate", totals, estimates))
 
 
-def places_with_gaps(thing: Any) -> dict[int, bool]:
-    """The positions of an operand's integer columns that may have gaps, each with whether that is known."""
+def places_with_gaps(thing: Any, backed: frozenset[int] = frozenset()) -> dict[int, bool]:
+    """The positions of an operand's integer columns that may have gaps, each with whether that is known. Columns of the
+    types `backed` count as known, since they do not wrap around in pandas either."""
     kinds = thing._kinds() if isinstance(thing, (FrameBase, SeriesBase)) else []
-    return {i: has_gaps(thing, i) for i, kind in enumerate(kinds)
-            if kind in INTEGERS and _abi.dk_frame_column_nulls(thing._frame, i) != _abi.DK_NULLS_NONE}
+    return {i: kind in backed or has_gaps(thing, i) for i, kind in enumerate(kinds)
+            if kind in backed or kind in INTEGERS and _abi.dk_frame_column_nulls(thing._frame, i) != _abi.DK_NULLS_NONE}

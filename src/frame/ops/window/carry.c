@@ -268,8 +268,8 @@ static dk_frame column_at(dk_frame x, int32_t i)
     return frame_series(x.dk, x.expression->rows, NULL, x.expression->columns[i]);
 }
 
-/* pandas subtracts floats within groups, and where integers have nulls. Arrow fails on an overflow.
- */
+/* pandas subtracts floats within groups, and where integers have nulls. Arrow fails on an
+ * overflow. */
 static dk_frame unwrap_differences(dk_frame made, dk_frame x, dk_frame before, bool is_grouped)
 {
     const struct dk_expression *all = made.expression;
