@@ -5,6 +5,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 import pytest
+from versions import needs_pandas
 
 import cdask.dataframe as dd
 
@@ -67,9 +68,15 @@ def test_arrow_bytes_keep_a_trailing_nul(expression: str) -> None:
     check(expression, x=pd.array([b"a\0", b"a", None], "binary[pyarrow]"))
 
 
+@needs_pandas(3, 1, reason="reads categories of numbers as strings")
 @pytest.mark.parametrize("strings", [["1", "2"], pd.Categorical(["1", "2"])], ids=["plain", "categorical"])
 @pytest.mark.parametrize("how", ["inner", "left", "right", "outer"])
 def test_categories_of_numbers_join_no_strings(how: str, strings: Any) -> None:
     columns = {"x": pd.Categorical([1, 2]), "y": strings, "n": [5, 6]}
     check(f"df[['x', 'n']].merge(df[['y']].rename(columns=dict(y='x')), {how!r}, 'x')", **columns)
     check(f"df[['x', 'n']].merge(df[['y']], {how!r}, left_on='x', right_on='y')", **columns)
+
+
+@pytest.mark.parametrize("members", ["['2020-01-01']", "['2020-01-01', 'a']", "[pd.Timestamp('2020-01-01'), None]"])
+def test_time_categories_parse_all_strings_or_none(members: str) -> None:
+    check(f"df.x.isin({members})", x=pd.Categorical(pd.to_datetime(["2020-01-01", "2020-01-02", None])))

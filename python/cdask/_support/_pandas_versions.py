@@ -17,6 +17,7 @@ ARE_STRINGS_OBJECTS = isinstance(STR, np.dtype)
 
 IS_NUMPY_1 = release_of(np.__version__) < (2, 0)  # in which the type of a scalar does not widen an array
 IS_PANDAS_2 = release_of(pd.__version__) < (3, 0)
+INFERS_CSV_CATEGORIES = release_of(pd.__version__) >= (3, 1)  # before, read_csv(dtype="category") gave only strings
 TIME_UNIT = "ns" if IS_PANDAS_2 else "us"  # of the timestamps and durations that pandas parses from strings
 NUMPY_NAMES = frozenset("bool int int8 int16 int32 int64 float float32 float64 object".split())
 

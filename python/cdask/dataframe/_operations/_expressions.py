@@ -14,9 +14,10 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
+from ..._conversion._dtypes import knows_categories
 from .._calls._arguments import label_list
 from .._calls._gaps import has_gaps
-from .._calls._members import as_series
+from .._calls._members import LISTS, as_series
 from .._calls._native import call
 from .._expression._kinds import ScalarBase, SeriesBase, new_series
 from .._functions._dispatch import attempt, on_partitions
@@ -57,6 +58,9 @@ def dropna(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
 def isin(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """A short list becomes literals, which scans can use. Of a long one or a lazy column, one task builds a hash table."""
     is_frame = rows.ndim == 2
+    if any(knows_categories(of) and of.categories.dtype.kind in "mM" for of in rows._types()) and any(
+            isinstance(one, str) for given in (*args, *kwargs.values()) if isinstance(given, LISTS) for one in given):
+        return None  # pandas parses either all strings of a list or none
     made = attempt(call, "isin", (pd.DataFrame if is_frame else pd.Series).isin, rows, args, kwargs)
     if made is not None or len(args) + len(kwargs) != 1 or set(kwargs) - {"values"}:
         return made

@@ -15,7 +15,7 @@ from ..._binding._ignored import warn_of_unused
 from ..._binding._lifetime import Lazy
 from ..._conversion import _labels
 from ..._conversion._dtypes import knows_categories
-from ..._support._pandas_versions import STR, holds_strings, is_str
+from ..._support._pandas_versions import INFERS_CSV_CATEGORIES, STR, holds_strings, is_str
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._same_rows import with_matching_names
@@ -364,7 +364,9 @@ def are_numbers_and_string_categories(*types: Any) -> bool:
 
 
 def has_number_categories(dtype: Any) -> bool:
-    return knows_categories(dtype) and dtype.categories.dtype.kind in "biuf" and len(dtype.categories) > 0
+    """With an older pandas, those of read_csv() stand for its strings."""
+    are_known = INFERS_CSV_CATEGORIES and knows_categories(dtype)
+    return are_known and dtype.categories.dtype.kind in "biuf" and len(dtype.categories) > 0
 
 
 def has_strings(dtype: Any) -> bool:
