@@ -44,6 +44,7 @@ STEPS = {
     "merge": lambda df, _: df.astype({"word": "category"}).merge(DATA[["word"]][:1].astype("category")).id,
     "ordered": lambda df, _: df.key.astype("category").cat.as_ordered(),
     "renamed": lambda df, _: df.key.astype("category").cat.rename_categories(list("xyz")) == "y",
+    "codes": lambda df, _: df.key.astype("category").cat.codes,
     "signs": lambda df, package: package.concat([df.id.astype("uint64"), -df.id])}
 
 
@@ -99,6 +100,13 @@ def test_an_early_result_outlives_the_dataframe_of_an_array(note):
     array = with_early_result(note).id.to_dask_array()
     gc.collect()
     assert list(array.compute(scheduler="sync")) == IDS and note.ids() == IDS[4:]
+
+
+def test_an_array_of_objects_warns_before_it_repeats_rows(note):
+    data = DATA.assign(item=[{"id": one} for one in IDS])
+    with pytest.warns(UserWarning, match="will get them again"):
+        array = dd.from_pandas(data, 3).map_partitions(note, meta=data[:1])["item"].to_dask_array()
+    assert list(array.compute(scheduler="sync")) == data["item"].tolist()
 
 
 def on_cluster(df):

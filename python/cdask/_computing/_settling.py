@@ -120,6 +120,12 @@ def require_real_types(scheduler: Any = None) -> None:
             raise Unprepared(scheduler)
 
 
+def hand_on_early_rows() -> None:
+    """For a call whose result is lazy, but is no object of this package."""
+    if is_recording() and journal().is_early:
+        _running.call.hand_on(journal(), steps_before(_running.call))
+
+
 def offers_behind() -> list[Journal]:
     """The journals whose results wait for a computation of the running call's inputs."""
     steps = steps_before(_running.call) if _kept_results.offered and is_recording() else ()

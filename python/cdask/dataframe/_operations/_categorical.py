@@ -71,7 +71,8 @@ class Categories:
     @property
     def codes(self) -> Series:
         """The integer code of each value's category, or -1 for a missing value."""
-        categories = self.categories
+        is_deferred = not knows_categories(self._series.dtype) and defers_reading()
+        categories = pd.Index([]) if is_deferred else self.categories
         keys = pd.Categorical.from_codes([*range(len(categories)), -1], categories)  # type: ignore[arg-type]
         return looked_up(self._series, keys, keys.codes).rename(None)  # type: ignore[no-any-return]
 

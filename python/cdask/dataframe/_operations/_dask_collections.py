@@ -11,7 +11,7 @@ import pandas as pd
 
 from ... import _tasks
 from ..._computing._journal import Journal
-from ..._computing._settling import offers_behind, withdraw_local
+from ..._computing._settling import hand_on_early_rows, offers_behind, withdraw_local
 from ..._conversion._schema import Schema
 from ..._for_dask import _dask_settings, _dask_shuffles
 from ..._on_dask._dask_protocol import is_dask_collection
@@ -67,6 +67,7 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = (),
         firsts, count = [firsts[bound] for bound in bounds], len(bounds) - 1
     schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail, bounds)}"
+    hand_on_early_rows()
     if offers := offers_behind():
         convert = WithOffers(convert)
         convert.offers = offers
