@@ -99,3 +99,13 @@ def test_rows_of_groups_keep_the_name_of_the_columns(name):
     table = pd.DataFrame({"k": [1, 2, 1], "x": [1.5, 2.5, 3.5], "y": [4.0, 5.0, 6.0]}).rename_axis(columns=name)
     made, wanted = (rows.groupby("k")[["x", "y"]].apply(lambda group: group.iloc[0]) for rows in (lazy(table), table))
     pd.testing.assert_frame_equal(made.compute(), wanted)
+
+
+@pytest.mark.parametrize("name", ["index", "rindex"])
+@pytest.mark.parametrize("dtype", [None, "string", "category"])
+def test_the_position_of_a_substring(name, dtype):
+    words = pd.Series(["xyx", "zx", None], dtype=dtype)
+    made, wanted = (getattr(one.str, name)("x") for one in (lazy(words), words))
+    pd.testing.assert_series_equal(made.compute(), wanted)
+    with pytest.raises(ValueError, match="substring not found"):
+        getattr(lazy(words).str, name)("y").compute()

@@ -201,6 +201,8 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         meta = meta_of_map(rows, *args, **kwargs)
     elif name == "isin":
         meta = rows._example().notna()
+    elif function.accessor == "str" and function.__name__ in ("index", "rindex"):  # dummy strings lack the substring
+        meta = rows._example().str.find(*args, **kwargs)
     is_of_bools = name == "map" and args and is_series(rows) and has_bools(rows)
     called: Any = MapOfBools(None, "map") if is_of_bools else copy.copy(function)
     if name in ("where", "mask"):
