@@ -248,6 +248,7 @@ static bool read_description(dk_value map, struct description *out)
     out->index_is_positional = positional.kind == DK_KIND_BOOL && positional.as.boolean;
     return is_null_or(map, POSITIONAL, DK_KIND_BOOL) && is_null_or(map, HAD_NULLS, DK_KIND_LIST) &&
            is_null_or(map, FIELD_BOUNDS, DK_KIND_LIST) &&
+           is_null_or(map, UNSEEN_NULLS, DK_KIND_LIST) &&
            is_null_or(map, INTEGER_KEYS, DK_KIND_LIST);
 }
 
