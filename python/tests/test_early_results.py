@@ -59,7 +59,7 @@ def test_a_step_whose_type_depends_on_rows_shares_the_calls_of_the_computation(n
 
 
 def unknown_categories(note, name):
-    return dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:0])[name].astype("category")
+    return dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:1])[name].astype("category")
 
 
 @pytest.mark.parametrize("use", [lambda one: dd.concat(each for each in [one]), lambda one: dd.concat({0: one}.values()),

@@ -4,6 +4,7 @@ from decimal import Decimal
 import numpy as np
 import pandas as pd
 import pytest
+from versions import judged
 
 import cdask.dataframe as dd
 from cdask import _abi
@@ -48,7 +49,7 @@ def test_a_padded_label_matches_the_plain_one():
         check(query, table, table.reset_index())
 
 
-@pytest.mark.parametrize("axis", AXES)
+@pytest.mark.parametrize("axis", judged(AXES, ["levels"]))
 def test_tuples_add_no_levels(axis):
     table = ROWS.set_axis(AXES[axis], axis=1)
     check(lambda _, a: a.rename(columns=lambda label: (label, 1)), table)
