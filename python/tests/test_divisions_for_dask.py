@@ -13,3 +13,11 @@ def test_to_dask_keeps_equal_index_values_together(index: str, dtype: str) -> No
     assert rows.npartitions == 3 and rows.v.compute().tolist() == table.v.tolist()
     for key in table.index.unique():
         assert rows.loc[key].v.compute().tolist() == table.loc[[key]].v.tolist()
+
+
+@pytest.mark.parametrize("first", [[1, 0, 1], [1, 1, 0]])
+def test_a_partition_that_is_not_sorted_loses_no_row(first):
+    parts = [pd.Series([10, 11, 12], first), pd.Series([13, 14], [1, 2])]
+    made = dd.from_map(lambda i: parts[i], [0, 1], meta=parts[0], divisions=[0, 1, 2]).to_dask()
+    assert sorted(made.compute(scheduler="sync")) == [10, 11, 12, 13, 14]
+    assert made.loc[1].compute(scheduler="sync").tolist() == pd.concat(parts).loc[1].tolist()

@@ -202,13 +202,13 @@ def with_dask_meta(rows: Any, clear: Callable[[Any], Any]) -> tuple[Any, Any]:
 
 
 def rows_at_end(part: Any, division: Any) -> Any:
-    """The rows of a sorted partition whose index value is its upper division."""
-    has_some = (part.index[-1:] == division).any()
-    return part[part.index == division] if has_some else part.iloc[:0].copy()
+    """The rows of a partition whose index value is its upper division."""
+    is_at_end = part.index == division
+    return part[is_at_end] if is_at_end.any() else part.iloc[:0].copy()
 
 
 def with_moved_rows(part: Any, leaving: Any, *arriving: Any) -> Any:
-    part = part.iloc[:-len(leaving)] if len(leaving) else part
+    part = part[~part.index.isin(leaving.index[:1])] if len(leaving) else part
     return package("dataframe.dispatch").concat([*filter(len, arriving), part]) if any(map(len, arriving)) else part
 
 
