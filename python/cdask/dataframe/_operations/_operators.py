@@ -30,7 +30,7 @@ from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
 from .._support._mixed import DelayedTable
-from .._types._arrow_backed import with_wide_integers
+from .._types._arrow_backed import takes_nulls_for_na, with_wide_integers
 from .._types._categories import is_ordered
 from .._types._integers import numpy_dtype
 from ._dask_collections import is_dask_array
@@ -371,6 +371,15 @@ def backward(function, name):
     return method
 
 
+def is_null_constant(value: object) -> bool:
+    return value is None or value is pd.NaT or isinstance(value, (float, np.floating)) and math.isnan(value)
+
+
+def compared_by_column(name: str, frame: Any, other: Any) -> Any:
+    others = other if hasattr(other, "columns") else dict.fromkeys(frame._names(), other)
+    return frame._assigned({column: getattr(frame[column], name)(others[column]) for column in frame._names()})
+
+
 def named(function, name):
     def method(self, other, axis=None, level=None, fill_value=None):
         self, other = by_levels(self, other, axis, level)
@@ -379,14 +388,17 @@ def named(function, name):
             return made
         if isinstance(other, (pd.Interval, pd.Period)) and name in COMPARISONS:  # of categories
             return compared(name, self, other)
+        if name in COMPARISONS and is_null_constant(other) and isinstance(self, RowsBase) and takes_nulls_for_na(self):
+            if isinstance(self, FrameBase):
+                return compared_by_column(name, self, other)
+            other = pd.NA
         self = promoted(self, other, name in COMPARISONS)
         right = beside(self, comparable(self, other) if name in COMPARISONS else other)
         try:
             return result_of(self, right, function(self._frame, right._frame))
         except TypeError:
             if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
-                others = other if hasattr(other, "columns") else dict.fromkeys(self._names(), other)
-                return self._assigned({column: getattr(self[column], name)(others[column]) for column in self._names()})
+                return compared_by_column(name, self, other)
             if name not in ORDERINGS or not is_ordered(self):
                 raise
             return compared(name, self, other)

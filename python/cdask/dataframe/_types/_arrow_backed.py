@@ -94,6 +94,11 @@ def arrow_times(rows: Any) -> list[int]:
     return [i for i, kind in enumerate(rows._kinds()) if has_arrow_mark(kind) and has_backed_form(kind)]
 
 
+def takes_nulls_for_na(rows: Any) -> bool:
+    """Whether None, NaN and NaT mean <NA> beside one of the columns. Nullable numbers and bools compare them as values."""
+    return any(has_arrow_mark(kind) or is_masked(kind) and _dtypes.dtype(kind) == "string" for kind in rows._kinds())
+
+
 def narrow_arrow_integers(rows: Any) -> list[int]:
     """The positions of the Arrow-backed integers of fewer than 64 bits."""
     return [i for i, of in enumerate(map(arrow_dtype, rows._kinds())) if of is not None and of.kind in "iu" and of.itemsize < 8]
