@@ -77,7 +77,8 @@ def rest_steps() -> Steps:
                          "build thread sanitizer": [partial(build, "tsan", "threads_tests")],
                          "build fuzzers": [partial(build, "fuzz")]},
         tests_of_the_tree("--part=rest") | {f"wheel, {name}": tests_of_the_wheel(name, "--sample") for name in (oldest, newest)},
-        {"unit tests, address sanitizer": c_tests.failing_allocations("asan") + c_tests.unit_tests_by_layer("asan"),
+        {"failing allocations": c_tests.failing_allocations("release"),
+         "unit tests, address sanitizer": c_tests.failing_allocations("asan", every=11) + c_tests.unit_tests_by_layer("asan"),
          "Python, address sanitizer": sanitized_tests("--every=20"),
          "unit tests, thread sanitizer": [partial(c_tests.unit_tests, "tsan", "-L", "threads")],
          "simulated clusters": [c_tests.simulate],
@@ -107,7 +108,7 @@ def matrix_steps(names: list[str]) -> Steps:
 
 def sanitize_steps() -> Steps:
     return Steps({}, {"build address sanitizer": [partial(build, "asan")]}, {},
-                 {"Python, address sanitizer": sanitized_tests()}, {})
+                 {"failing allocations": c_tests.failing_allocations("asan"), "Python, address sanitizer": sanitized_tests()}, {})
 
 
 def compat_steps(words: list[str]) -> Steps:

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Every public function is run with every allocation failing: names those that are not.
 
-The tests out_of_memory_* run scenarios until each of their allocations has failed, which is done
-under the address sanitizer, and call the library as an outside program does. Here each scenario runs
+The tests out_of_memory_* run scenarios until each of their allocations has failed,
+and call the library as an outside program does. Here each scenario runs
 once, to see what it calls. Calls are bound when they are first made, and the loader tells
 of each: what is only mentioned, in code that never runs, is not among them, nor is what has only
 its address taken.

@@ -34,13 +34,13 @@ def cmocka_outcome(case: ElementTree.Element) -> Outcome:
     return Outcome(passed, 0 if case.get("status") == "run" else max(failed, 1), skipped=skipped)
 
 
-def unit_tests(preset: str, *chosen: str) -> Outcome:
-    """Runs the tests that these options of ctest choose, one after the other."""
+def unit_tests(preset: str, *chosen: str, **variables: str) -> Outcome:
+    """Runs the tests that these options of ctest choose, one after the other, with more environment variables."""
     with tempfile.NamedTemporaryFile(suffix=".xml", dir=RESULTS) as report:
         # The thread sanitizer's shadow memory has no place under some kernels' randomised layout.
         fixed = ["setarch", "-R"] if preset == "tsan" and run("setarch", "-R", "true")[0] else []
         ok, output = run(*fixed, "ctest", "--test-dir", BUILD / preset, *chosen, "--output-on-failure", "--no-tests=error",
-                         "--test-output-size-passed", 1 << 20, "--output-junit", report.name)
+                         "--test-output-size-passed", 1 << 20, "--output-junit", report.name, env=os.environ | variables)
         cases = list(ElementTree.parse(report.name).iter("testcase")) if os.path.getsize(report.name) else []
     outcome = total(map(cmocka_outcome, cases))
     return outcome._replace(failed=outcome.failed or int(not ok), output=output)
@@ -52,10 +52,10 @@ def unit_tests_by_layer(preset: str) -> list[Part]:
     return [partial(unit_tests, preset, "-R", f"^test_{name}_", "-E", "_api_out_of_memory_") for name in folders]
 
 
-def failing_allocations(preset: str) -> list[Part]:
-    """The scenarios that fail each allocation take minutes, and have a part each."""
+def failing_allocations(preset: str, every: int = 1) -> list[Part]:
+    """The scenarios that fail each allocation, or every Nth, take minutes, and have a part each."""
     names = [source.stem.replace("test_", "test_api_", 1) for source in files("tests/unit/api/test_out_of_memory_*.c")]
-    return [partial(unit_tests, preset, "-R", f"^{name}$") for name in names]
+    return [partial(unit_tests, preset, "-R", f"^{name}$", CDASK_FAIL_EVERY=str(every)) for name in names]
 
 
 def check_out_of_memory() -> Outcome:

@@ -77,11 +77,26 @@ static inline void check_blocks(const struct trial *trial, long long n)
         fail_msg("allocation %lld: %lld blocks leak", n, atomic_load(&trial->nblocks));
 }
 
-/* The first allocation to fail. With CDASK_SCENARIOS_ONCE none does: tools/out_of_memory.py only
- * asks what is called, and the same tests run without it under the address sanitizer. */
+/* With CDASK_SCENARIOS_ONCE no allocation fails: tools/out_of_memory.py only asks what is called.
+ */
+static inline bool runs_once(void)
+{
+    return getenv("CDASK_SCENARIOS_ONCE") != NULL;
+}
+
+/* With CDASK_FAIL_EVERY=N a sweep fails every Nth allocation, and not each. */
+static inline long long failure_stride(void)
+{
+    const char *every = getenv("CDASK_FAIL_EVERY");
+    long long stride = every ? strtoll(every, NULL, 10) : 1;
+    return stride > 1 ? stride : 1;
+}
+
+/* Each sweep starts one allocation later, so that sweeps of the same code fail different ones. */
 static inline long long first_to_fail(void)
 {
-    return getenv("CDASK_SCENARIOS_ONCE") ? LLONG_MAX : 1;
+    static long long nsweeps;
+    return runs_once() ? LLONG_MAX / 2 : 1 + nsweeps++ % failure_stride();
 }
 
 /* Each allocation alone, those of opening the context too. */
@@ -89,7 +104,7 @@ static inline void fail_once(const struct scenario *scenario, struct trial *tria
 {
     dk_options options = {.allocator = &trial->allocator, .num_workers = 2};
     bool has_failed = true;
-    for (long long n = first_to_fail(); has_failed; n++) {
+    for (long long n = first_to_fail(); has_failed; n += failure_stride()) {
         dk_context *dk = NULL;
         atomic_store(trial->left, n);
         dk_status status = dk_open_with(&options, &dk, NULL);
@@ -111,7 +126,7 @@ static inline void fail_for_good(const struct scenario *scenario, struct trial *
     assert_non_null(dk);
     trial->for_good = true;
     bool has_failed = true;
-    for (long long n = first_to_fail(); has_failed; n++) {
+    for (long long n = first_to_fail(); has_failed; n += failure_stride()) {
         atomic_store(trial->left, n);
         has_failed = check_status(trial, scenario->run(dk, trial), n);
     }
@@ -141,12 +156,11 @@ static inline void fail_each(void **state)
         mmap(NULL, sizeof(*trial.left), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     assert_ptr_not_equal(trial.left, MAP_FAILED);
     days_make(&trial.days, 3);
-    bool only_once = first_to_fail() > 1;
     computing_trial = &trial;
-    computing = only_once ? COMPUTE : SKIP_COMPUTING;
+    computing = runs_once() ? COMPUTE : SKIP_COMPUTING;
     fail_once(*state, &trial);
     fail_for_good(*state, &trial);
-    computing = only_once ? COMPUTE : FAIL_COMPUTING;
+    computing = runs_once() ? COMPUTE : FAIL_COMPUTING;
     fail_computing(*state, &trial);
     days_remove(&trial.days);
     munmap(trial.left, sizeof(*trial.left));
@@ -216,7 +230,7 @@ static inline void fail_each_of(dk_frame frame, check_result check, const void *
     do {
         nblocks = atomic_load(&trial->nblocks);
         bool has_failed = true;
-        for (long long n = 1; has_failed; n++) {
+        for (long long n = first_to_fail(); has_failed; n += failure_stride()) {
             atomic_store(trial->left, n);
             has_failed = check_status(trial, compute_now(frame, check, wanted), n);
         }
