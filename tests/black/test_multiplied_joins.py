@@ -230,6 +230,15 @@ def test_distinct_keys_get_no_pieces(client: Client, sides: Sides) -> None:
         assert len(futures_of(query.persist(scheduler=client))) == query.npartitions
 
 
+def test_distinct_keys_get_no_pieces_once_sorted_or_in_the_index(client: Client, sides: Sides) -> None:
+    distinct = sides["small"].drop_duplicates("sparse")[["sparse", "b"]].sort_values("b")
+    indexed = distinct.assign(b=distinct.b.cumsum()).set_index("sparse", sort=False)
+    for query in (sides["left"].merge(distinct, on="sparse"), sides["left"].join(indexed, on="sparse")):
+        kept = query.persist(scheduler=client)
+        assert len(futures_of(kept)) == query.npartitions
+        assert_same(kept.compute(scheduler=client), query.compute(scheduler="threads"))
+
+
 def test_few_keys_of_a_primary_key_do_not_multiply(client: Client, sides: Sides) -> None:
     """The operators after the join would be planned for thousands of times its rows."""
     query = sides["left"].merge(sides["large"][["b", "sparse"]], left_on="dense", right_on="b").sparse_y.median()

@@ -8,6 +8,7 @@
 #include "column/nullable.h"
 #include "column/table.h"
 #include "frame/ops/distinct/distinct.h"
+#include "frame/ops/index/set_index.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/sort/adaptive_partitions.h"
 #include "frame/optimize/partitioning.h"
@@ -80,8 +81,12 @@ static bool is_unique_in_table(struct dag *dag, const dk_table *table, int32_t c
 static bool is_unique(struct dag *dag, const struct col *key)
 {
     const struct rowset *rows = key->rows;
-    if (key->kind == COL_TAKE)
+    if (key->kind == COL_TAKE || key->kind == COL_CARRIED)
         return is_unique(dag, key->a);
+    if (is_call_of(key, FUNCTION_WORDS))
+        return is_unique(dag, key->inputs[0]);
+    if (key->kind == COL_INDEX && rows->regroup && only_sets_index(rows->regroup))
+        return is_unique(dag, rows->regroup->inputs[0]->columns[0]);
     if (key->kind == COL_INDEX)
         return rows->kind == ROWS_GROUP;
     if (key->kind != COL_SOURCE || !rows)
@@ -90,7 +95,8 @@ static bool is_unique(struct dag *dag, const struct col *key)
         return is_unique_in_table(dag, table_of_source(rows->source), key->number);
     if (rows->regroup && rows->regroup->operator== & distinct_operator)
         return rows->regroup->nkeys == 1 && distinct_key_of(rows->regroup, key->number) == 0;
-    bool keeps_rows = operator_kind_of(rows) == OPERATOR_RESET_INDEX || is_split_out(rows);
+    enum operator_kind kind = operator_kind_of(rows);
+    bool keeps_rows = kind == OPERATOR_RESET_INDEX || kind == OPERATOR_SORT || is_split_out(rows);
     const struct col *input = keeps_rows ? operator_input_of(key, 0) : NULL;
     return input && is_unique(dag, input);
 }
