@@ -122,7 +122,7 @@ def test_plan_without_workers(package: str, tmp_path: pathlib.Path) -> None:
     def keys() -> str:
         return observer.run_on_scheduler(lambda dask_scheduler: str(list(dask_scheduler.tasks)))
 
-    pd.DataFrame({"k": np.arange(1_000_000) % 100, "x": 1}).to_parquet(tmp_path / "rows.parquet", index=False)
+    pd.DataFrame({"k": np.arange(1_000_000), "x": 1}).to_parquet(tmp_path / "rows.parquet", index=False)
     with (stock_cluster(tmp_path) as address, CLIENTS[package].Client(address) as client,
           distributed.Client(address, set_as_default=False) as observer):
         assert not shuffles(2)
