@@ -4,6 +4,7 @@ SHELL = tools/shell.sh
 PREFIX ?= /usr/local
 DESTDIR ?=
 ONLY =
+TURN =
 FUZZ_SECONDS ?= 60
 CHAOS_SECONDS ?= 120
 SIM_RUNS ?= 100000
@@ -29,9 +30,9 @@ check-all: ## all tests, with sanitizers, fuzzers, servers, a browser and other 
 	@tools/bootstrap.sh check-all
 	@$(CHECK) all "$(ONLY)"
 
-check-rest: ## what check-all adds to check
+check-rest: ## what check-all adds to check; with TURN=N, only a quarter of the cases of the longest tests
 	@tools/bootstrap.sh check-all
-	@$(CHECK) rest "$(ONLY)"
+	@$(CHECK) rest $(if $(TURN),--turn $(TURN)) "$(ONLY)"
 
 quick:   ## build, then the static checks and the tests that matter most
 	@tools/bootstrap.sh check
@@ -41,7 +42,7 @@ matrix:  ## run the Python tests on one wheel in five environments, or ONLY=olde
 	@tools/bootstrap.sh servers
 	@$(CHECK) matrix "$(ONLY)"
 
-sanitize: ## all differential and format tests on the verifying build, with ASan and UBSan
+sanitize: ## all differential, format and allocation tests on the verifying build, with ASan and UBSan
 	@tools/bootstrap.sh check
 	@$(CHECK) sanitize
 

@@ -67,16 +67,21 @@ def main_steps() -> Steps:
         {})
 
 
-def rest_steps() -> Steps:
-    """What `make check-all` adds. The longest steps of each kind come first."""
+def rest_steps(turn: int | None = None) -> Steps:
+    """What `make check-all` adds. The longest steps of each kind come first. In a turn, long tests run a quarter of their cases,
+    and the two environments of the wheel divide the test files between them."""
     oldest, *_, newest = environments.ENVIRONMENTS
+    options = [] if turn is None else [f"--turn={turn}"]
+    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", *options) for name in (oldest, newest)}
+    if turn is not None:
+        wheels = {name: parts[(turn + i) % 2::2] for i, (name, parts) in enumerate(wheels.items())}
     return Steps(
         {},
         RELEASE_BUILD | {"build wheel environments": [partial(install_wheel, name) for name in (oldest, newest)],
                          "build address sanitizer": [partial(build, "asan")],
                          "build thread sanitizer": [partial(build, "tsan", "threads_tests")],
                          "build fuzzers": [partial(build, "fuzz")]},
-        tests_of_the_tree("--part=rest") | {f"wheel, {name}": tests_of_the_wheel(name, "--sample") for name in (oldest, newest)},
+        tests_of_the_tree("--part=rest", *options) | wheels,
         {"failing allocations": c_tests.failing_allocations("release"),
          "unit tests, address sanitizer": c_tests.failing_allocations("asan", every=11) + c_tests.unit_tests_by_layer("asan"),
          "Python, address sanitizer": sanitized_tests("--every=20"),
@@ -170,11 +175,12 @@ def prepare_process() -> None:
 
 
 def main() -> int:
-    suites = {"main": main_steps, "rest": rest_steps, "all": all_steps, "quick": quick_steps, "sanitize": sanitize_steps}
+    suites = {"main": main_steps, "all": all_steps, "quick": quick_steps, "sanitize": sanitize_steps}
     with_own_words = {"matrix": matrix_steps, "compat": compat_steps, "coverage": coverage_steps}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--strict", action="store_true", help="a skipped test fails unless tests/skips.txt lists its reason")
-    parser.add_argument("--suite", choices=[*suites, *with_own_words], default="all")
+    parser.add_argument("--suite", choices=[*suites, "rest", *with_own_words], default="all")
+    parser.add_argument("--turn", type=int, help="the suite `rest` runs only this quarter of the cases in tests/sweeps.txt")
     for suite in "quick", "matrix":
         parser.add_argument(f"--{suite}", dest="suite", action="store_const", const=suite, help=f"short for --suite {suite}")
     parser.add_argument("only", nargs="*", help="words in the names of steps, environments or test files, with commas")
@@ -185,6 +191,8 @@ def main() -> int:
     elif words:
         steps = chosen_steps(words)
         install_for(steps)
+    elif arguments.suite == "rest":
+        steps = rest_steps(arguments.turn)
     else:
         steps = suites[arguments.suite]()
     start = time.monotonic()

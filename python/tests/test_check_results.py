@@ -37,6 +37,30 @@ def test_sample_and_rest_have_each_test_once(tmp_path):
     assert sorted(main + rest) == sorted(whole) and len(whole) == 56
 
 
+def test_four_turns_run_every_case_and_each_runs_every_function(tmp_path):
+    cases = "@pytest.mark.parametrize('x', range({}))\ndef test_{}(x): pass\n"
+    source = cases.format(12, "long") + cases.format(3, "few") + cases.format(5, "unlisted")
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\ntest_made.py::test_few\n")
+    turns = [results(tmp_path, source, f"--turn={turn}")[1] for turn in range(7, 11)]
+    for names in turns:
+        assert [name.partition("[")[0] for name in names] == ["test_long"] * 3 + ["test_few"] + ["test_unlisted"] * 5
+    assert len(set().union(*turns)) == 20
+
+
+def test_environments_of_the_wheel_swap_their_files_each_turn():
+    def files(name, turn):
+        return sorted(path for part in check.rest_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])
+
+    assert sorted(files("oldest", 0) + files("newest", 0)) == files("oldest", None)
+    assert files("oldest", 1) == files("newest", 0) and files("newest", 1) == files("oldest", 0)
+
+
+def test_sweeps_name_functions_that_exist():
+    lines = [line.split("::") for line in (ROOT / "tests/sweeps.txt").read_text().splitlines() if not line.startswith("#")]
+    assert lines and [name for path, name in lines if f"def {name}(" not in (ROOT / path).read_text()] == []
+
+
 def test_file_of_slow_tests_has_one_in_the_sample(tmp_path):
     source = "pytestmark = pytest.mark.slow\ndef test_a(): pass\ndef test_b(): pass"
     assert results(tmp_path, source, "--part=main")[1] == ["test_a"]

@@ -1,11 +1,14 @@
 """A pytest plugin that divides each file into the sample that `make check` runs, and the rest.
 
-The sample has the first case of every few test functions, so it is the same on every machine.
+The sample has the first case of every few test functions, so it is the same on every machine. With --turn, the cases of the long
+functions in tests/sweeps.txt take turns.
 """
 import os
+import zlib
 
 import pytest
 
+NTURNS = 4
 MARKERS = ["always: the sample has all of its cases",
            "slow: the sample takes it only from a file that has nothing else",
            "uninstrumented: it measures, limits or crashes a process, which sanitizers and coverage distort",
@@ -16,6 +19,7 @@ def pytest_addoption(parser):
     parser.addoption("--part", choices=("main", "rest"), help="run the sample of `make check`, or all other tests")
     parser.addoption("--sample", action="store_true", help="run the first case of every fifth test, slow ones and servers too")
     parser.addoption("--every", type=int, default=1, metavar="N", help="run every Nth case")
+    parser.addoption("--turn", type=int, metavar="N", help="run the Nth quarter of each function in tests/sweeps.txt")
 
 
 def pytest_configure(config):
@@ -29,10 +33,25 @@ def without(marker, items):
     return [item for item in items if not item.get_closest_marker(marker)]
 
 
+def function_of(item):
+    return item.nodeid.partition("[")[0]
+
+
+def out_of_turn(config, items):
+    """Each function keeps a case in every turn. The cases are shuffled, so that no turn has only one value of a parameter."""
+    turn = config.getoption("--turn")
+    if turn is None:
+        return set()
+    sweeps = {line: [] for line in (config.rootpath / "tests/sweeps.txt").read_text().splitlines()}
+    for item in sorted(items, key=lambda item: zlib.crc32(item.name.encode())):
+        sweeps.get(function_of(item), []).append(item)
+    return {item for cases in sweeps.values() for i, item in enumerate(cases) if (i - turn) % min(NTURNS, len(cases))}
+
+
 def first_cases(items, stride):
     firsts = {}
     for item in items:
-        firsts.setdefault(item.nodeid.partition("[")[0], item)
+        firsts.setdefault(function_of(item), item)
     return {*list(firsts.values())[::stride], *(item for item in items if item.get_closest_marker("always"))}
 
 
@@ -45,11 +64,16 @@ def main_part(items):
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     items[:] = items[::config.getoption("--every")]
+    waiting = out_of_turn(config, items)
+    items[:] = [item for item in chosen_part(config, items) if item not in waiting]
+
+
+def chosen_part(config, items):
     part = config.getoption("--part")
     if not part and not config.getoption("--sample"):
-        return
+        return items
     files = {}
     for item in items:
         files.setdefault(item.path, []).append(item)
     sample = {item for tests in files.values() for item in (main_part(tests) if part else first_cases(tests, 5))}
-    items[:] = [item for item in items if (item in sample) != (part == "rest")]
+    return [item for item in items if (item in sample) != (part == "rest")]
