@@ -12,7 +12,7 @@ import pandas as pd
 import pyarrow.compute as pc
 
 from ..._support._pandas_versions import STR
-from .._types._arrow_backed import has_instants, parsed_instant
+from .._types._arrow_backed import has_instants, parsed_instant, takes_nulls_for_na
 from .._types._categories import dtype_of
 
 COMPARISONS: dict[str, Callable[[Any, Any], Any]] = {
@@ -114,6 +114,8 @@ def condition_on(df: Any, name: str, how: str, value: Any) -> Any:
     column, value = comparable(column, how, value)
     if how in ("in", "not in"):
         return column.isin(list(value)) if how == "in" else ~column.isin(list(value))
+    if how == "!=" and is_number(value) and pd.isna(value) and takes_nulls_for_na(column):
+        return column.notna()  # in pyarrow's filters NaN is a number, which equals none
     return COMPARISONS[how](column, value)
 
 
