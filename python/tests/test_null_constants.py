@@ -1,4 +1,5 @@
 """Comparisons with None, NaN, NaT and <NA> have pandas' values, which depend on the dtype."""
+import math
 import operator
 
 import numpy as np
@@ -40,3 +41,19 @@ def test_duplicate_labels():
     table = TABLE[["float64", "arrow"]].set_axis([0, 0], axis=1).rename_axis(columns="axis")
     got = (dd.from_pandas(table, npartitions=2) != np.nan).compute()
     pd.testing.assert_frame_equal(got.astype("boolean"), (table != np.nan).astype("boolean"))
+
+
+@pytest.mark.parametrize("null", ["None", "@nan", "@math.nan"])
+def test_query(null):
+    for name in "float64", "Int64", "int64[pyarrow]", "bools", "nullable", "arrow", "timestamp[us][pyarrow]":
+        table, variables = TABLE[name].to_frame("a"), {"nan": np.nan, "math": math}
+        got = dd.from_pandas(table, npartitions=2).query(f"a != {null}", local_dict=variables).compute()
+        assert list(got.index) == list(table.query(f"a != {null}", local_dict=variables, engine="python").index), name
+
+
+@pytest.mark.parametrize("null", [np.nan, None])
+def test_parquet_filters_follow_pyarrow(tmp_path, null):
+    TABLE["int64[pyarrow]"].to_frame("a").to_parquet(path := tmp_path / "a.parquet")
+    for how in "!=", "==", "<":
+        options = {"filters": [("a", how, null)], "dtype_backend": "pyarrow"}
+        assert dd.read_parquet(path, **options).a.compute().tolist() == pd.read_parquet(path, **options).a.tolist(), how

@@ -30,7 +30,7 @@ from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
 from .._support._mixed import DelayedTable
-from .._types._arrow_backed import takes_nulls_for_na, with_wide_integers
+from .._types._arrow_backed import is_null_constant, takes_nulls_for_na, with_wide_integers
 from .._types._categories import is_ordered
 from .._types._integers import numpy_dtype
 from ._dask_collections import is_dask_array
@@ -369,10 +369,6 @@ def backward(function, name):
         right = decided(name, promoted(self, other, False), other)
         return result_of(self, left, function(left._frame, right._frame))
     return method
-
-
-def is_null_constant(value: object) -> bool:
-    return value is None or value is pd.NaT or isinstance(value, (float, np.floating)) and math.isnan(value)
 
 
 def compared_by_column(name: str, frame: Any, other: Any) -> Any:

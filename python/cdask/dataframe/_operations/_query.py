@@ -14,6 +14,7 @@ from .._calls._stored_values import class_stored_as, stored_value
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from .._functions._methods import TEXTS
+from .._types._arrow_backed import is_null_constant, takes_nulls_for_na
 from ._isin import converted_members
 
 # Methods of columns; isin() with a list.
@@ -32,7 +33,7 @@ def queried(rows: Any, expr: str, *, method: str = "query", **kwargs: Any) -> An
     if not all(one.is_by_row() for one in conditions):
         raise NotImplementedError(f"{method}() can only work row by row here, and {expr!r} needs all rows: use df[...] with lazy "
                                   "columns, such as df[df.a.isin(df.b)] and df[df.a > df.a.mean()], or compute() first")
-    if "None" not in expr and all(isinstance(value, (int, float, str)) for value in variables.values()):
+    if "None" not in expr and all(isinstance(one, (int, float, str)) and not is_null_constant(one) for one in variables.values()):
         return None
     converted = "\n".join(one.with_stored_constants(rows) for one in conditions)
     return getattr(rows, method)(converted, local_dict=extended, **kwargs) if len(extended) > len(variables) else None
@@ -78,6 +79,10 @@ def dtype_named(rows: Any, name: str) -> Any:
     return next((level.dtype for level in levels if name == level.name or name == "index" and len(levels) == 1), None)
 
 
+def is_column_with_na(rows: Any, name: str) -> bool:
+    return name in rows._names() and takes_nulls_for_na(rows[name])
+
+
 def stored_constant(source: str, variables: dict[str, Any], dtype: Any) -> Any:
     """An operand such as `@ids[0]` as a column of this dtype has it; None: it does not change."""
     python = SPECIAL.sub(lambda match: "" if match[0] == "@" else match[0], source)
@@ -106,11 +111,21 @@ class Condition:
                 for one in filter(is_constant, operands):
                     if (value := stored_constant(line[one.col_offset:one.end_col_offset], self.values, dtypes[0])) is not None:
                         changes[one.col_offset, one.end_col_offset] = value
+            if any(isinstance(one, ast.Name) and is_column_with_na(rows, one.id.strip("`")) for one in operands):
+                changes |= {(one.col_offset, one.end_col_offset): pd.NA for one in operands if self.is_null(one)}
         for start, end in sorted(changes, reverse=True):
             name = f"_cdask_stored_{len(self.values)}"
             self.values[name] = changes[start, end]
             line = f"{line[:start]}@{name} {line[end:]}"
         return line
+
+    def is_null(self, node: ast.AST) -> bool:
+        """None, or a variable that holds None, NaN or NaT."""
+        if isinstance(node, ast.Name):
+            return node.id.startswith("@") and is_null_constant(self.values.get(node.id[1:], 0))
+        if isinstance(node, ast.Attribute):
+            return is_null_constant(getattr(self.value_of(node.value), node.attr, 0))
+        return isinstance(node, ast.Constant) and node.value is None
 
     def is_by_row(self) -> bool:
         return self.judge(self.tree) if self.tree else not re.search(r"\.\s*\w+\s*\(", self.line)

@@ -94,6 +94,10 @@ def arrow_times(rows: Any) -> list[int]:
     return [i for i, kind in enumerate(rows._kinds()) if has_arrow_mark(kind) and has_backed_form(kind)]
 
 
+def is_null_constant(value: Any) -> bool:
+    return value is None or value is pd.NaT or bool(pd.api.types.is_float(value) and pd.isna(value))
+
+
 def takes_nulls_for_na(rows: Any) -> bool:
     """Whether None, NaN and NaT mean <NA> beside one of the columns. Nullable numbers and bools compare them as values."""
     return any(has_arrow_mark(kind) or is_masked(kind) and _dtypes.dtype(kind) == "string" for kind in rows._kinds())
