@@ -72,7 +72,7 @@ def rest_steps(turn: int | None = None) -> Steps:
     and the two environments of the wheel divide the test files between them."""
     oldest, *_, newest = environments.ENVIRONMENTS
     options = [] if turn is None else [f"--turn={turn}"]
-    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", *options) for name in (oldest, newest)}
+    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample") for name in (oldest, newest)}
     if turn is not None:
         wheels = {name: parts[(turn + i) % 2::2] for i, (name, parts) in enumerate(wheels.items())}
     return Steps(
@@ -195,6 +195,8 @@ def main() -> int:
         steps = rest_steps(arguments.turn)
     else:
         steps = suites[arguments.suite]()
+    if arguments.turn is not None:
+        print(f"TURN={arguments.turn}: the functions in tests/sweeps.txt run a quarter of their cases", flush=True)
     start = time.monotonic()
     prepare_process()
     outcome = Run(steps, arguments.strict).perform()
