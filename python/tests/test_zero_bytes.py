@@ -24,3 +24,14 @@ def test_as_in_pandas(name, tmp_path):
     ROWS.to_parquet(tmp_path / "rows.parquet", row_group_size=1)
     expected = CALLS[name](ROWS.astype({"s": "string[pyarrow]"}))  # NumPy's own strings drop zero bytes at their end
     assert CALLS[name](dd.read_parquet(tmp_path)).compute().tolist() == expected.tolist()
+
+
+@pytest.mark.parametrize("npartitions", [1, 3])
+def test_loc_tells_labels_apart_after_a_zero_byte(npartitions):
+    labels = ["c", "c\0a", "c\0m", "c\0z", "c\\0", "d\\\0" + "x" * 100]
+    lazy = dd.from_pandas(pd.DataFrame({"s": labels, "n": range(6)}), npartitions=npartitions).set_index("s").n
+    for i, first in enumerate(labels):
+        assert lazy.loc[first].compute().tolist() == [i]
+        assert lazy.loc[:first].compute().tolist() == list(range(i + 1))
+        for j, last in enumerate(labels[i:], i):
+            assert lazy.loc[first:last].compute().tolist() == list(range(i, j + 1))

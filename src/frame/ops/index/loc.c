@@ -24,6 +24,7 @@ enum {
     IS_KNOWN,
     IS_FINER,
     IS_BEYOND,
+    IS_ESCAPED,
     NHEAD
 };
 
@@ -34,6 +35,29 @@ static int64_t number_of(const struct label *label)
     if (label->kind == LABEL_FLOAT)
         memcpy(&number, &label->number, sizeof(number));
     return number;
+}
+
+/* The text of an operator ends at a zero byte, so labels that have one are escaped in it. */
+static bool needs_escapes(const struct wanted_labels *wanted)
+{
+    const struct label *ends[] = {&wanted->first, &wanted->last};
+    for (int i = 0; i < 2; i++)
+        if (ends[i]->kind == LABEL_TEXT && ends[i]->nbytes &&
+            memchr(ends[i]->text, 0, ends[i]->nbytes))
+            return true;
+    return false;
+}
+
+/* Undoes the escapes of put_literal().   NULL: no memory. */
+static const char *unescape(struct arena *arena, const char *text)
+{
+    char *bytes = arena_alloc(arena, strlen(text) + 1);
+    for (char *to = bytes; bytes && *text; text++) {
+        bool is_escape = *text == '\\';
+        text += is_escape;
+        *to++ = is_escape && *text == '0' ? '\0' : *text;
+    }
+    return bytes;
 }
 
 /* The label again, as an argument of a task. A range is told as "first:last". */
@@ -54,6 +78,8 @@ static dk_status push_label(struct regroup_job *job, int kind)
         value = dk_value_float(number);
         break;
     case LABEL_TEXT:
+        if (numbers[IS_ESCAPED] && !(text = unescape(&job->emission->lowering->arena, text)))
+            return DK_ENOMEM;
         if (kind == LAST_KIND && !numbers[IS_LABEL])
             text += numbers[FIRST_KIND] ? numbers[FIRST] + 1 : 1;
         DK_TRY(
@@ -216,22 +242,29 @@ static dk_status find_divisions(struct memory *memory, const struct candidates *
 
 /* ---- building ---- */
 
-static void put_literal(struct text *text, dk_frame literal)
+static void put_literal(struct text *text, dk_frame literal, bool escapes)
 {
     struct word word = literal_word(literal.expression->columns[0]);
-    text_append(text, word.bytes, word.nbytes);
+    for (size_t i = 0; i < word.nbytes; i++) {
+        char byte = word.bytes[i];
+        if (escapes && (!byte || byte == '\\'))
+            text_append(text, byte ? "\\\\" : "\\0", 2);
+        else
+            text_putc(text, byte);
+    }
 }
 
 /* "first:last", or the label. */
-static void put_wanted(struct text *text, dk_frame first, dk_frame last, bool is_label)
+static void put_wanted(struct text *text, dk_frame first, dk_frame last, bool is_label,
+                       bool escapes)
 {
     if (first.expression)
-        put_literal(text, first);
+        put_literal(text, first, escapes);
     if (is_label)
         return;
     text_putc(text, ':');
     if (last.expression)
-        put_literal(text, last);
+        put_literal(text, last, escapes);
 }
 
 /* `numbers` has room for the head and all partitions. */
@@ -248,6 +281,7 @@ static dk_frame choose_rows(dk_frame frame, const struct wanted_labels *wanted,
     numbers[SPAN_NS] = wanted->unit_ns;
     numbers[IS_KNOWN] = chosen->divisions != NULL;
     numbers[IS_FINER] = wanted->is_finer;
+    numbers[IS_ESCAPED] = needs_escapes(wanted);
     /* Rows outside the divisions are in the partition at that end. */
     numbers[IS_BEYOND] =
         chosen->first == expression->rows->npartitions && may_exceed_divisions(expression->rows);
@@ -313,7 +347,7 @@ static dk_frame loc(dk_frame frame, dk_frame first, dk_frame last, bool is_label
                       has_finer_labels(frame, chosen.divisions, wanted.unit_ns);
     struct text text;
     text_init(&text, frame.dk->memory);
-    put_wanted(&text, first, last, is_label);
+    put_wanted(&text, first, last, is_label, needs_escapes(&wanted));
     wanted.text = text.data ? text.data : "";
     dk_frame found =
         text_status(&text) == DK_OK ? loc_in(frame, &wanted, &chosen) : frame_nomem(frame.dk);
