@@ -71,6 +71,17 @@ def test_dask_imported_after_the_client_finds_it():
     """)
 
 
+def test_closing_stops_the_sender_of_dasks_client():
+    """Or its timer may fire as the event loop stops, and asyncio prints a TimeoutError when the program ends."""
+    run("""
+        from cdask.distributed import Client
+        with Client(n_workers=1, processes=False, dashboard_address=None) as client:
+            assert client.to_dask().submit(abs, -1).result() == 1
+            sender = client.to_dask().scheduler_comm
+        assert sender.stopped.is_set()
+    """)
+
+
 def monthly_means():
     days = xr.DataArray(VALUES, {"time": pd.date_range("2000", periods=12, freq="10D")}, ("time", "x"))
     return days.chunk(time=5).groupby("time.month").mean(), days.groupby("time.month").mean()

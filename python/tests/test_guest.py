@@ -9,7 +9,7 @@ import pytest
 
 
 def run(program: str, *arguments: object) -> str:
-    """What a program prints that has to end well. It is a file: processes that are spawned look into it."""
+    """The standard output of a program that has to end well. It is a file: processes that are spawned look into it."""
     with tempfile.TemporaryDirectory() as folder:
         file = pathlib.Path(folder, "program.py")
         file.write_text(program)
@@ -18,8 +18,8 @@ def run(program: str, *arguments: object) -> str:
 
 def run_file(*words: object) -> str:
     done = subprocess.run([sys.executable, "-W", "error", *map(str, words)], check=False, text=True, timeout=120,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    assert done.returncode == 0, (done.returncode, done.stdout)
+                          stdin=subprocess.DEVNULL, capture_output=True)
+    assert done.returncode == 0, (done.returncode, done.stdout, done.stderr)
     return done.stdout
 
 

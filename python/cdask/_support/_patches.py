@@ -68,6 +68,9 @@ SUBMIT_GRAPH = Internal(
 RUN_ON_SCHEDULER = Internal(
     "distributed.client", "Client._run_on_scheduler", "self, function, ...",
     "client.to_dask().run_on_scheduler() works on cdask's LocalCluster")
+CLOSE_CLIENT = Internal(
+    "distributed.client", "Client._close", "self, ...",
+    "client.to_dask() closes without printing a TimeoutError")
 LOCK_CLIENT = Internal(
     "distributed.semaphore", "get_client", "",
     "Dask's locks, events, variables and queues work in the tasks of cdask's clients, as xarray's to_netcdf() needs")

@@ -42,7 +42,7 @@ class TwinClient(distributed.Client):
             if self._has_begun or self.status == "closed" or client is None:
                 return
             self._has_begun = True
-            for overridden in (_patches.SUBMIT_GRAPH, _patches.RUN_ON_SCHEDULER):
+            for overridden in (_patches.SUBMIT_GRAPH, _patches.RUN_ON_SCHEDULER, _patches.CLOSE_CLIENT):
                 _patches.find(overridden)
             super().__init__(client.address, timeout=client._timeout, set_as_default=False, security=security_of(client))
             self.is_connected = True
@@ -66,6 +66,13 @@ class TwinClient(distributed.Client):
             return super().close(*args, **kwargs)
         self.status = "closed"
         return None
+
+    async def _close(self, *args: Any, **kwargs: Any) -> None:
+        """Dask leaves its sender running if the scheduler hangs up first. If the sender's timer then fires as the event loop
+        stops, asyncio prints a TimeoutError."""
+        await super()._close(*args, **kwargs)
+        if self.scheduler_comm is not None:
+            await self.scheduler_comm.close()
 
     def _graph_to_futures(self, expr: Any, *args: Any, **kwargs: Any) -> Any:
         """The scheduler of a LocalCluster has no Python helper, so it gets plain tasks."""
