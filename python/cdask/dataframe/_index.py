@@ -11,20 +11,14 @@ import pandas as pd
 from .. import _abi
 from .._binding._ignored import warn_of_unused
 from .._conversion import _axes, _carried, _labels
-from .._conversion._pandas_schema import restoring
 from .._support import _absent
-from ._calls._same_rows import side_by_side
 from ._expression._collections import Collection
-from ._expression._index_levels import level_called, levels_of
 from ._expression._kinds import constructs
 from ._frames import Series
-from ._operations._concat import index_objects
+from ._multi_index import MultiIndex  # pickles of earlier releases look for it here
 from ._operations._datetimes import Datetimes
-from ._operations._foreign import Foreign
 from ._operations._lists import Accessor
-from ._operations._operators import Operators
 from ._operations._places import by_place
-from ._operations._reduced import reduced
 
 TIMES = {"M": [pd.DatetimeIndex], "m": [pd.TimedeltaIndex]}  # pandas' classes by the kind of their types
 
@@ -448,114 +442,3 @@ class Index(Series):
     gt, __gt__ = comparison("gt"), comparison("__gt__")
     ge, __ge__ = comparison("ge"), comparison("__ge__")
     __hash__ = object.__hash__
-
-
-@constructs("multi-index")
-class MultiIndex(Collection, Foreign, Operators):
-    """The lazy labels of rows that have several levels. It is computed to a pandas.MultiIndex."""
-
-    __slots__ = ()
-
-    def _finish(self, value: pd.DataFrame) -> pd.MultiIndex:
-        restore = restoring(self._frame, for_user=True)
-        return restore.labels(value.index) if restore and restore.levels else value.index
-
-    @property
-    def nlevels(self) -> int:
-        """The number of levels."""
-        return _abi.dk_frame_index_nlevels(self._frame)
-
-    @property
-    def names(self) -> list[str | None]:
-        """The names of the levels."""
-        return [level.name for level in levels_of(self)]
-
-    @property
-    def size(self) -> Any:
-        """The number of rows, as a Scalar."""
-        return levels_of(self)[0].size
-
-    def to_series(self, *, name: Any = None) -> Any:
-        """The index as a Series of tuples, indexed by itself.
-
-        Follows :meth:`pandas.Index.to_series`.
-
-        Parameters
-        ----------
-        name : str, optional
-            The name of the column.
-
-        Returns
-        -------
-        Series
-        """
-        return index_objects(self).rename(name)
-
-    def min(self) -> Any:
-        """The least tuple.
-
-        Follows :meth:`pandas.Index.min`.
-
-        Returns
-        -------
-        Scalar
-        """
-        return self._first(ascending=True)
-
-    def max(self) -> Any:
-        """The greatest tuple.
-
-        Follows :meth:`pandas.Index.max`.
-
-        Returns
-        -------
-        Scalar
-        """
-        return self._first(ascending=False)
-
-    def _first(self, ascending: bool) -> Any:
-        row = levels_of(self)[0].sort_index(ascending=ascending).head(1, npartitions=-1, compute=False)
-        return reduced(index_objects(row), "first")
-
-    def get_level_values(self, level: int | str) -> Index:
-        """One level.
-
-        Follows :meth:`pandas.MultiIndex.get_level_values`.
-
-        Parameters
-        ----------
-        level : int or str
-            Its number, or its name.
-
-        Returns
-        -------
-        Index
-
-        Raises
-        ------
-        KeyError
-            There is no such level.
-        """
-        found: Index = Index.__new__(Index)
-        found._handle = level_called(self, level)._handle
-        return found
-
-    def to_frame(self, index: bool = True, name: Any = None) -> Any:
-        """Converts the levels to the columns of a dataframe.
-
-        Follows :meth:`pandas.MultiIndex.to_frame`.
-
-        Parameters
-        ----------
-        index : bool
-            Whether the result keeps this index. If False, its rows are numbered from 0.
-        name : list of str, optional
-            The names of the columns. Default: those of the levels, or the position of a level that has none.
-
-        Returns
-        -------
-        DataFrame
-        """
-        names = [i if one is None else one for i, one in enumerate(self.names)] if name is None else _labels.listed(name)
-        made = side_by_side([*levels_of(self)], names)
-        return made if index else made.reset_index(drop=True)
