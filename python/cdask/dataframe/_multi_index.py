@@ -1,17 +1,19 @@
 """MultiIndex: the index of rows that have several levels."""
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
+import numpy as np
 import pandas as pd
 
 from .. import _abi
 from .._conversion import _labels
 from .._conversion._pandas_schema import restoring
 from ._calls._same_rows import side_by_side
-from ._expression._collections import Collection
 from ._expression._index_levels import level_position, levels_of
-from ._expression._kinds import constructs, new_collection
+from ._expression._kinds import MultiIndexBase, constructs, new_collection
+from ._functions._rowwise import rowwise
 from ._operations._concat import index_objects
 from ._operations._foreign import Foreign
 from ._operations._operators import Operators
@@ -21,8 +23,12 @@ if TYPE_CHECKING:
     from ._index import Index
 
 
+def is_among(level: pd.Series, tuples: list[Any]) -> pd.Series:
+    return pd.Series(level.index.isin(tuples), level.index)
+
+
 @constructs("multi-index")
-class MultiIndex(Collection, Foreign, Operators):
+class MultiIndex(MultiIndexBase, Foreign, Operators):
     """The lazy labels of rows that have several levels. It is computed to a pandas.MultiIndex."""
 
     __slots__ = ()
@@ -40,6 +46,41 @@ class MultiIndex(Collection, Foreign, Operators):
     def names(self) -> list[str | None]:
         """The names of the levels."""
         return [level.name for level in levels_of(self)]
+
+    @property
+    def name(self) -> None:
+        """None, as in pandas. See `names`."""
+
+    @property
+    def dtype(self) -> np.dtype[Any]:
+        """The type of tuples, `object`."""
+        return np.dtype(object)
+
+    @property
+    def shape(self) -> tuple[Any]:
+        """A tuple that holds the number of rows, as a Scalar."""
+        return (self.size,)
+
+    @property
+    def values(self) -> Any:
+        """The tuples as a lazy array."""
+        return self.to_series().values
+
+    @property
+    def has_duplicates(self) -> Any:
+        """Whether a tuple occurs more than once, as a Scalar."""
+        return self.duplicated().any()
+
+    @property
+    def is_unique(self) -> Any:
+        """Whether all tuples are distinct, as a Scalar."""
+        return ~self.has_duplicates
+
+    def __len__(self) -> int:
+        return len(levels_of(self)[0])
+
+    def __iter__(self) -> Iterator[tuple[Any, ...]]:
+        return iter(self.compute())
 
     @property
     def size(self) -> Any:
@@ -128,3 +169,143 @@ class MultiIndex(Collection, Foreign, Operators):
         names = [i if one is None else one for i, one in enumerate(self.names)] if name is None else _labels.listed(name)
         made = side_by_side([*levels_of(self)], names)
         return made if index else made.reset_index(drop=True)
+
+    def tolist(self) -> list[tuple[Any, ...]]:
+        """Computes the tuples.
+
+        Follows :meth:`pandas.Index.tolist`.
+
+        Returns
+        -------
+        list of tuple
+        """
+        return list(iter(self))
+
+    to_list = tolist
+
+    def head(self, n: int = 5, npartitions: int = 1, compute: bool = True, **options: Any) -> Any:
+        """Returns the first tuples.
+
+        Parameters
+        ----------
+        n, npartitions, compute, **options
+            See :meth:`Series.head`.
+
+        Returns
+        -------
+        pandas.MultiIndex, or MultiIndex
+        """
+        return self._columns().head(n, npartitions, compute, **options).index
+
+    def tail(self, n: int = 5, npartitions: int = 1, compute: bool = True, **options: Any) -> Any:
+        """Returns the last tuples.
+
+        Parameters
+        ----------
+        n, npartitions, compute, **options
+            See :meth:`Series.tail`.
+
+        Returns
+        -------
+        pandas.MultiIndex, or MultiIndex
+        """
+        return self._columns().tail(n, npartitions, compute, **options).index
+
+    def map(self, mapper: Any, na_action: str | None = None, meta: Any = None) -> Any:
+        """Maps each tuple to a value.
+
+        Follows :meth:`pandas.Index.map`.
+
+        Parameters
+        ----------
+        mapper, na_action, meta
+            See :meth:`Index.map`.
+
+        Returns
+        -------
+        Index
+        """
+        return new_collection("index", _abi.dk_rename(self.to_series()._frame, None)).map(mapper, na_action, meta)
+
+    def isin(self, values: Any, level: int | str | None = None) -> Any:
+        """Whether each tuple is among `values`.
+
+        Follows :meth:`pandas.MultiIndex.isin`.
+
+        Parameters
+        ----------
+        values : list-like or MultiIndex
+            Tuples, or values of `level`. A lazy MultiIndex is computed now.
+        level : int or str, optional
+            The only level to compare.
+
+        Returns
+        -------
+        Series
+        """
+        if level is not None:
+            return self.get_level_values(level).to_series().isin(values).rename(None)
+        return rowwise(is_among, levels_of(self)[0], list(iter(values)), meta=pd.Series([True]))
+
+    def duplicated(self, keep: str | bool = "first") -> Any:
+        """Whether each tuple is a repetition.
+
+        Follows :meth:`pandas.Index.duplicated`.
+
+        Parameters
+        ----------
+        keep : {"first", "last", False}
+            Which of several equal tuples is not marked.
+
+        Returns
+        -------
+        Series
+        """
+        return self._columns().duplicated(keep=keep)
+
+    def drop_duplicates(self, *, keep: str | bool = "first") -> MultiIndex:
+        """Drops repeated tuples.
+
+        Follows :meth:`pandas.Index.drop_duplicates`.
+
+        Parameters
+        ----------
+        keep : {"first", "last", False}
+            Which of several equal tuples stays.
+
+        Returns
+        -------
+        MultiIndex
+        """
+        return self._columns().drop_duplicates(keep=keep).index
+
+    def unique(self, level: int | str | None = None) -> Any:
+        """The distinct tuples, in the order of their first rows.
+
+        Follows :meth:`pandas.MultiIndex.unique`.
+
+        Parameters
+        ----------
+        level : int or str, optional
+            Gives the distinct values of this level instead.
+
+        Returns
+        -------
+        MultiIndex, or Index
+        """
+        return self.drop_duplicates() if level is None else self.get_level_values(level).unique()
+
+    def nunique(self) -> Any:
+        """The number of distinct tuples.
+
+        Follows :meth:`pandas.Index.nunique`.
+
+        Returns
+        -------
+        Scalar
+        """
+        return self.drop_duplicates().size
+
+    def _columns(self) -> Any:
+        """The levels as a dataframe, whose labels differ whatever the levels are called."""
+        return self.to_frame(name=[str(i) for i in range(self.nlevels)])

@@ -67,6 +67,12 @@ class SeriesBase(RowsBase):
         return _dtypes.dtype(self._kinds()[0])
 
 
+class MultiIndexBase(Kind):
+    """An index of several levels."""
+
+    __slots__ = ()
+
+
 class RowBase(Kind):
     """One value for each column."""
 

@@ -16,6 +16,7 @@ from .._calls._from_memory import from_pandas
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
 from .._expression._index_levels import level_names, levels_of
+from .._expression._kinds import MultiIndexBase
 from .._functions._mapped import divided
 from .._functions._numbered import is_for_rows, placed
 from .._support._in_place import in_place
@@ -285,6 +286,8 @@ class FrameAxes(Collection):
             made = rows.copy()
             made.columns = labels
             return made
+        if isinstance(labels, (MultiIndexBase, pd.MultiIndex)):
+            return rows.set_index(labels, sort=False)
         name = getattr(labels, "name", None)
         made = rows.set_index((placed(rows, labels) if is_for_rows(labels) else labels).rename(name), sort=False)
         divisions = getattr(labels, "_mapped_divisions", None)

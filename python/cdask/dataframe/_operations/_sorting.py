@@ -18,7 +18,7 @@ from .._calls._arguments import label_list, refuse
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
 from .._expression._index_levels import indexed_by, level_called, level_position, levels_of, listed_keys
-from .._expression._kinds import SeriesBase, new_frame
+from .._expression._kinds import MultiIndexBase, SeriesBase, new_frame
 from .._functions._numbered import placed, placed_like
 from .._support._in_place import in_place
 from .._translation._contents import moved
@@ -340,7 +340,7 @@ class Labelling(Collection):
         refuse("set_index", {"inplace": inplace, "shuffle_method": shuffle_method}, inplace=(False,), shuffle_method=SHUFFLES)
         options = without_ignored("set_index", options)
         given = _labels.listed(other, self) if isinstance(other, (list, tuple)) else [other]
-        others = [with_rows_of(self, one) for one in given]
+        others = [with_rows_of(self, level) for one in given for level in as_levels(one)]
         if append or len(others) > 1:
             refuse("set_index", {"verify_integrity": verify_integrity}, verify_integrity=(False,))
             warn_of_unused("set_index", {"divisions": divisions, **options}, "a MultiIndex is not sorted")
@@ -381,6 +381,12 @@ def indexed_by_objects(rows: Any, labels: Any, drop: bool, npartitions: int | st
     made = made.drop(columns=[labels.name]) if drop else made
     made = made.sort_values("\x7flabel", npartitions=None if isinstance(npartitions, str) else npartitions)
     return made.set_index("\x7flabel", sort=False).rename_axis(labels.name)
+
+
+def as_levels(key: Any) -> list[Any]:
+    if isinstance(key, (MultiIndexBase, pd.MultiIndex)):
+        return [key.get_level_values(i) for i in range(key.nlevels)]
+    return [key]
 
 
 def with_rows_of(rows: Any, labels: Any) -> Any:
