@@ -231,3 +231,10 @@ def test_a_function_that_fails_with_dummy_rows_causes_a_warning():
     with pytest.warns(UserWarning, match="first real rows"):
         made = dd.from_pandas(DATA.astype(str), npartitions=3).map_partitions(lambda part: part.astype("int64"))
     assert made.compute().tolist() == DATA.tolist()
+
+
+@pytest.mark.parametrize("dtype", ["int64", "uint64"])
+def test_a_scalar_shares_the_calls_of_a_deferred_read(scheduler, tmp_path, dtype):
+    made, expected = logged_chain("to_numeric", log := tmp_path / "calls", meta=("x", object))
+    assert made.astype(dtype).sum().compute() == expected.sum()
+    assert real_rows_in(log) == DATA.tolist()

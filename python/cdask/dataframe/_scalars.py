@@ -7,6 +7,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
+from .._computing._replay import recorded
 from .._conversion import _axes, _carried, _dtypes, _labels, _logical
 from .._conversion._pandas_schema import decoded, restoring
 from .._support._absent import missing
@@ -63,6 +64,7 @@ class Scalar(ScalarBase, Foreign, Operators):
     def _received(self):
         return functools.partial(carried_value, self.dtype) if is_marked(self.dtype) else first_value
 
+    @functools.partial(recorded, has_outputs=False)  # so that asking for the dtype is a part of the computation
     def compute(self, **options):
         if self.dtype.kind == "u" and self.dtype.itemsize == 8:  # the library's single values are signed, its tables need not be
             value = self.to_series().compute(**options).iloc[0]
