@@ -44,6 +44,7 @@ from ._settling import (
     Unprepared,
     awaited_guesses,
     defers_reading,
+    defers_value,
     end_deferrals,
     keep_results_of_groups,
     may_repeat_effects,
@@ -81,7 +82,7 @@ from ._steps import (
 )
 
 __all__ = ["HELPERS", "HOLDERS", "PLAIN", "Guess", "Misfit", "Probe", "Step", "awaited_guesses", "commits", "defers_reading",
-           "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
+           "defers_value", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
            "is_replaying", "journal", "keep_results_of_groups", "may_repeat_effects", "needs_record", "new_guess", "new_site",
            "note", "notes_behind", "observers", "origin_of", "outside_calls", "pin_arguments", "prepare", "reads_early",
            "recorded", "require_real_types", "resumed", "scheduler_of_replay", "settled", "snapshot", "state_of", "steps_up_to",

@@ -8,7 +8,7 @@ from .._binding._warnings import advise
 from . import _kept_results
 from ._guessing import Guess, Probe, decide
 from ._journal import Journal
-from ._origins import has_effects
+from ._origins import has_effects, origin_of
 from ._steps import (
     EARLY,
     REPEATS,
@@ -100,6 +100,11 @@ def defers_reading() -> bool:
         _running.call.is_deferred = True
         return True
     return False
+
+
+def defers_value(argument: Any) -> bool:
+    """The same for a call that needs the value of a lazy argument. One that no function makes is computed at once."""
+    return origin_of(argument) is not None and defers_reading()
 
 
 def end_deferrals(last: Step) -> None:

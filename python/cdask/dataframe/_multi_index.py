@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
+from .._computing._replay import defers_value
 from .._conversion import _labels
 from .._conversion._pandas_schema import restoring
 from ._calls._same_rows import side_by_side
@@ -245,7 +246,8 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
         """
         if level is not None:
             return self.get_level_values(level).to_series().isin(values).rename(None)
-        return rowwise(is_among, levels_of(self)[0], list(iter(values)), meta=pd.Series([True]))
+        tuples = [] if defers_value(values) else list(iter(values))
+        return rowwise(is_among, levels_of(self)[0], tuples, meta=pd.Series([True]))
 
     def duplicated(self, keep: str | bool = "first") -> Any:
         """Whether each tuple is a repetition.

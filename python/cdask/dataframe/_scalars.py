@@ -2,6 +2,7 @@
 import functools
 import operator
 from decimal import Decimal
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -121,6 +122,20 @@ class Scalar(ScalarBase, Foreign, Operators):
         Scalar
         """
         return rounded(self, decimals)
+
+    def astype(self, dtype: Any) -> "Scalar":
+        """Converts the value to another type.
+
+        Parameters
+        ----------
+        dtype : dtype or str
+            See :meth:`Series.astype`.
+
+        Returns
+        -------
+        Scalar
+        """
+        return Scalar(_abi.dk_first(self.to_series().astype(dtype)._frame))
 
     def to_series(self, index=0):
         """Converts the value to a Series with one row.

@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._computing._replay import PLAIN
+from ..._computing._replay import PLAIN, defers_value
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
 from .._calls._gaps import as_numbers, has_gaps, typed_like
@@ -139,7 +139,9 @@ Integers are compared exactly, whatever their types. NaN matches the missing val
 
 def computed(values: Any) -> Any:
     """The result of a delayed object, whose type nothing else tells."""
-    return values.compute() if isinstance(values, Delayed) else values
+    if not isinstance(values, Delayed):
+        return values
+    return [] if defers_value(values) else values.compute()
 
 
 def row_method(follows: str, name: str) -> Callable:

@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
+from ..._computing._replay import defers_value
 from ..._conversion import _carried, _labels
 from ..._conversion._dtypes import has_mixed_categories, kind_of
 from ..._conversion._retyping import cast
@@ -290,8 +291,11 @@ def or_by_pandas(operation, method):
             self, other = (with_common_dtype(one) if isinstance(one, RowBase) else one for one in (self, other))
         if type(other) in CONSTANTS and not is_comparison:
             return dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
-        is_delayed = type(other) in (Delayed, DelayedTable)
-        if is_delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
+        if type(other) is DelayedTable:  # a Series or a Scalar in Dask, as df.sum().sum() is
+            if self._is_reduced and not args and not kwargs:
+                return DelayedTable(delayed(operation)(self, other))
+            other = 1.0 if defers_value(other) else other.compute()  # its value decides the type of the result
+        if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         if isinstance(self, RowBase) and aligns_duplicates(other, self):
             return rowwise(Mirrored(operation), other, self)
