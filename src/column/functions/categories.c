@@ -1,10 +1,13 @@
-/* Gives categorical values the codes of a type's categories. */
+/* Gives categorical values the codes of a type's categories, and compares them with scalars. */
 #include "column/types/categories.h"
+
+#include <math.h>
 
 #include "base/error.h"
 #include "column/functions/rules.h"
 #include "column/functions/categories.h"
 #include "column/dictionary.h"
+#include "column/kernels/cast/category.h"
 
 static dk_status recode_rule(struct function_use *use, dk_error *err)
 {
@@ -76,7 +79,39 @@ static dk_status recode(const void *state, const struct view *in, struct vec *ou
 
 static const struct prepared_kernel recoding = {prepare_categories, recode, release_categories};
 
+static dk_status scalar_rule(struct function_use *use, dk_error *err)
+{
+    if (use->inputs[0].type == DK_CATEGORY && type_is_countable(use->inputs[1].type))
+        return binary_rule(use, err);
+    return error_set(err, DK_ETYPE, "%s takes a categorical column and a number or a bool",
+                     use->function->name);
+}
+
+/* pandas looks a scalar up among the categories, and finds no bool among numbers, nor the reverse.
+ */
+static dk_status compare_with_scalar(const struct column_function *function,
+                                     const struct view *const *inputs, int32_t ninputs,
+                                     struct vec *out, dk_error *err)
+{
+    const double nan = NAN;
+    const struct view unequal = {.type = DK_FLOAT64, .nrows = 1, .data = &nan};
+    const struct column *categories = inputs[0]->dictionary;
+    bool has_bools = categories && category_type(&categories->view) == DK_BOOL;
+    bool is_alike = has_bools == (inputs[1]->type == DK_BOOL);
+    const struct view *operands[] = {inputs[0], is_alike ? inputs[1] : &unequal};
+    return binary_kernel(function, operands, ninputs, out, err);
+}
+
+#define SCALAR_COMPARISON(called, which, says)                                                     \
+    {                                                                                              \
+        .name = called, .op = which, .fails = FAILS_NEVER, .parameters = "scalar", .help = says,   \
+        .least = 2, .most = 2, .rule = scalar_rule, .kernel = compare_with_scalar                  \
+    }
+
 const struct column_function category_functions[] = {
+    SCALAR_COMPARISON("category_eq", OP_EQ,
+                      "Whether the category is `scalar`. No bool is a number."),
+    SCALAR_COMPARISON("category_ne", OP_NE, "Whether the category is missing, or is not `scalar`."),
     {.name = "recode",
      .id = FUNCTION_RECODE,
      .ignores_dictionaries = true,

@@ -8,6 +8,7 @@
 #include "frame/expr/logical.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/nullable.h"
+#include "frame/expr/types.h"
 #include "frame/ops/operator.h"
 
 /* `column`, of one row, for use in every row of `rows`. */
@@ -348,6 +349,32 @@ dk_status column_call_stored(dk_context *dk, const struct column_function *funct
     return call_met(dk, &meeting, type, out, err);
 }
 
+/* Whether a bool may be compared with a number here. Unknown categories are not taken for bools,
+ * so that the optimizer still sees their comparisons with numbers. */
+static bool may_mix_bools(dk_context *dk, const struct col *category, const struct col *literal)
+{
+    if (type_base(category->type) != DK_CATEGORY || literal->kind != COL_LITERAL ||
+        !type_is_countable(literal->type))
+        return false;
+    struct logical_type type = type_lookup(dk, category->type);
+    return (type.categories && type.value_type == DK_BOOL) != (literal->type == DK_BOOL);
+}
+
+/* Replaces such an == or != by the function that tells them apart. */
+static void separate_bools(dk_context *dk, struct meeting *meeting)
+{
+    enum function_id id = meeting->function->id;
+    if (id != FUNCTION_EQ && id != FUNCTION_NE)
+        return;
+    int side = meeting->inputs[0]->kind == COL_LITERAL;
+    const struct col *category = meeting->inputs[side], *literal = meeting->inputs[1 - side];
+    if (!may_mix_bools(dk, category, literal))
+        return;
+    meeting->function = function_find(id == FUNCTION_EQ ? "category_eq" : "category_ne");
+    meeting->inputs[0] = category;
+    meeting->inputs[1] = literal;
+}
+
 dk_status column_call(dk_context *dk, const struct column_function *function,
                       const struct col *const *inputs, int32_t ninputs, const struct col **out,
                       dk_error *err)
@@ -366,6 +393,7 @@ dk_status column_call(dk_context *dk, const struct column_function *function,
         return DK_OK;
     }
     DK_TRY(foreign_check(function, meeting.inputs, meeting.count, err));
+    separate_bools(dk, &meeting);
     return call_met(dk, &meeting, DK_TYPE_COUNT, out, err);
 }
 
