@@ -12,6 +12,7 @@
 #include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/expr/date32.h"
+#include "frame/expr/nullable.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
 
@@ -260,10 +261,12 @@ dk_status logical_call_scaled(const struct logical_call *call, const struct col 
 {
     enum binary_op op = (enum binary_op)call->function->op;
     dk_type left = types[0], right = types[1];
+    /* Nullable integers lose their <NA> when they become decimals. */
+    dk_type truth = nullable_result(call->function, (const struct col *[]){a, b}, 2, DK_BOOL);
     DK_TRY(widen_integer(call, &a, &left));
     DK_TRY(widen_integer(call, &b, &right));
-    dk_type type = binary_is_compare(op) ? DK_TYPE_COUNT : scaled_result_type(op, left, right);
-    if (type == DK_TYPE_COUNT && !binary_is_compare(op))
+    dk_type type = binary_is_compare(op) ? truth : scaled_result_type(op, left, right);
+    if (type == DK_TYPE_COUNT)
         return error_set(call->err, DK_ETYPE, "cannot apply %s to %s and %s%s",
                          call->function->symbol, logical_type_name(left).text,
                          logical_type_name(right).text,
