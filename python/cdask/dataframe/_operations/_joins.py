@@ -21,9 +21,10 @@ from .._calls._hive_keys import beside_columns
 from .._calls._same_rows import with_matching_names
 from .._expression._collections import Collection
 from .._expression._index_levels import level_names
-from .._expression._kinds import FrameBase, SeriesBase
+from .._expression._kinds import FrameBase, SeriesBase, new_series
 from .._functions._level_alignment import with_categories_of
-from .._types._categories import as_values, as_values_unless_equal, dtype_of, is_ordered
+from .._functions._meta import is_near
+from .._types._categories import SHOWING_ROWS, as_values, as_values_unless_equal, dtype_of, first_dtype, is_ordered
 from ._common_types import INDEX, as_exact_integers, as_objects_if_mixed, converted, dtype_like, is_column, is_rounded, mix_signs
 from ._dask_collections import own_rows
 from ._join_labels import INDICATOR, JoinLabels
@@ -321,8 +322,8 @@ def with_comparable_keys(sides: list[Any], names: list[Any], how: str) -> list[A
 
     def convert(keys: list[Any]) -> list[Any]:
         types = [key.dtype for key in keys]
-        if any(map(has_number_categories, types)) and any(map(has_strings, types)):  # the library would compare 1 as "1"
-            keys = [as_objects(as_values(key) if key.dtype == "category" else key) for key in keys]
+        if any(map(has_strings, types)) and any(map(has_number_categories, keys)):  # the library would compare 1 as "1"
+            keys = [as_objects(as_values(key) if knows_categories(key.dtype) else key) for key in keys]
         elif are_columns and (are_one or types.count("category") == 1):
             keys = as_values_unless_equal(beside_columns(keys), conversion_beside(*types))
             keys = list(map(as_objects, keys)) if are_numbers_and_string_categories(*(key.dtype for key in keys)) else keys
@@ -363,10 +364,16 @@ def are_numbers_and_string_categories(*types: Any) -> bool:
         knows_categories(of) and of.categories.inferred_type == "string" for of in types)
 
 
-def has_number_categories(dtype: Any) -> bool:
-    """With an older pandas, those of read_csv() stand for its strings."""
-    are_known = INFERS_CSV_CATEGORIES and knows_categories(dtype)
-    return are_known and dtype.categories.dtype.kind in "biuf" and len(dtype.categories) > 0
+def has_number_categories(key: Any) -> bool:
+    """With an older pandas, those of read_csv() stand for its strings. The first rows show unknown ones. They are read only if
+    that is cheap, since nearly all such keys have strings."""
+    if not INFERS_CSV_CATEGORIES or key.dtype != "category":
+        return False
+    source = new_series(_abi.dk_category_source(key._frame))
+    if not knows_categories(key.dtype) and not is_near(source):
+        return False
+    categories = first_dtype(key if knows_categories(key.dtype) else source, nrows=SHOWING_ROWS).categories
+    return categories.dtype.kind in "biuf" and len(categories) > 0
 
 
 def has_strings(dtype: Any) -> bool:
