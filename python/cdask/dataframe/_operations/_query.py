@@ -19,6 +19,7 @@ from ._isin import converted_members
 
 # Methods of columns; isin() with a list.
 BY_ROW = "abs astype between clip eq fillna ge gt isin isna isnull le lt mask ne notna notnull round where"
+COMPARING = ("isin", "between", "eq", "ne", "lt", "le", "gt", "ge")
 # Strings, quoted names and the characters that Python would read differently, or count as several bytes.
 SPECIAL = re.compile(r"""'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`[^`]*`|[@&|]|[^\x00-\x7f]""")
 
@@ -35,7 +36,10 @@ def queried(rows: Any, expr: str, *, method: str = "query", **kwargs: Any) -> An
                                   "columns, such as df[df.a.isin(df.b)] and df[df.a > df.a.mean()], or compute() first")
     if "None" not in expr and all(isinstance(one, (int, float, str)) and not is_null_constant(one) for one in variables.values()):
         return None
-    converted = "\n".join(one.with_stored_constants(rows) for one in conditions)
+    lines: list[str] = []
+    for one in conditions:
+        lines.append(one.with_stored_constants(rows, lines))
+    converted = "\n".join(lines)
     return getattr(rows, method)(converted, local_dict=extended, **kwargs) if len(extended) > len(variables) else None
 
 
@@ -61,8 +65,8 @@ def parsed(line: str, logic: str = ",") -> ast.AST | None:
 
 
 def compared(node: ast.AST) -> list[ast.expr]:
-    """The operands of a comparison, isin() or between()."""
-    if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in ("isin", "between"):
+    """The operands of a comparison, or of a method that compares."""
+    if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in COMPARING:
         return [node.func.value, *node.args, *(keyword.value for keyword in node.keywords)]
     return [node.left, *node.comparators] if isinstance(node, ast.Compare) else []
 
@@ -77,10 +81,6 @@ def dtype_named(rows: Any, name: str) -> Any:
         return rows._types()[rows._names().index(name)]
     levels = levels_of(rows)
     return next((level.dtype for level in levels if name == level.name or name == "index" and len(levels) == 1), None)
-
-
-def is_column_with_na(rows: Any, name: str) -> bool:
-    return name in rows._names() and takes_nulls_for_na(rows[name])
 
 
 def stored_constant(source: str, variables: dict[str, Any], dtype: Any) -> Any:
@@ -100,9 +100,9 @@ class Condition:
     def __init__(self, line: str, values: dict[str, Any]) -> None:
         self.line, self.tree, self.values = line, parsed(line), values
 
-    def with_stored_constants(self, rows: Any) -> str:
+    def with_stored_constants(self, rows: Any, earlier: list[str]) -> str:
         """The line with a new variable for each converted operand, since one @name may be compared with columns of several
-        types. These are added to the values."""
+        types. These are added to the values. The `earlier` lines may assign columns."""
         line, changes = self.line, {}
         for operands in map(compared, ast.walk(self.tree) if self.tree else ()):
             dtypes = [dtype_named(rows, one.id.strip("`")) for one in operands
@@ -111,13 +111,22 @@ class Condition:
                 for one in filter(is_constant, operands):
                     if (value := stored_constant(line[one.col_offset:one.end_col_offset], self.values, dtypes[0])) is not None:
                         changes[one.col_offset, one.end_col_offset] = value
-            if any(isinstance(one, ast.Name) and is_column_with_na(rows, one.id.strip("`")) for one in operands):
-                changes |= {(one.col_offset, one.end_col_offset): pd.NA for one in operands if self.is_null(one)}
+            nulls = list(filter(self.is_null, operands))
+            if nulls and any(self.is_column_with_na(one, rows, earlier) for one in filter(self.has_rows, operands)):
+                changes |= {(one.col_offset, one.end_col_offset): pd.NA for one in nulls}
         for start, end in sorted(changes, reverse=True):
             name = f"_cdask_stored_{len(self.values)}"
             self.values[name] = changes[start, end]
             line = f"{line[:start]}@{name} {line[end:]}"
         return line
+
+    def is_column_with_na(self, node: ast.expr, rows: Any, earlier: list[str]) -> bool:
+        """Builds the operand alone, because pandas gets partitions whose dtypes do not show that they were Arrow-backed."""
+        lines = [*earlier, f"_cdask_operand = {self.line[node.col_offset:node.end_col_offset]}"]
+        try:
+            return takes_nulls_for_na(rows.eval("\n".join(lines), local_dict=self.values, engine="python")["_cdask_operand"])
+        except Exception:  # of any kind: pandas raises it again when it gets the call
+            return False
 
     def is_null(self, node: ast.AST) -> bool:
         """None, or a variable that holds None, NaN or NaT."""
