@@ -1,6 +1,7 @@
 """Comparisons with None, NaN, NaT and <NA> have pandas' values, which depend on the dtype."""
 import math
 import operator
+from decimal import Decimal
 
 import numpy as np
 import pandas as pd
@@ -57,3 +58,33 @@ def test_parquet_filters_follow_pyarrow(tmp_path, null):
     for how in "!=", "==", "<":
         options = {"filters": [("a", how, null)], "dtype_backend": "pyarrow"}
         assert dd.read_parquet(path, **options).a.compute().tolist() == pd.read_parquet(path, **options).a.tolist(), how
+
+
+@pytest.mark.parametrize("null", [None, np.nan, np.datetime64("NaT", "ns"), Decimal("NaN")], ids=repr)
+@pytest.mark.parametrize("compare", [operator.ne, operator.eq, operator.le])
+def test_arrow_decimals(compare, null):
+    table = pd.DataFrame({"a": pd.array([Decimal(1), None], pd.ArrowDtype(pa.decimal128(5, 2)))})
+    lazy = dd.from_pandas(table, npartitions=2)
+    assert values(compare(lazy.a, null).compute()) == values(compare(lazy, null).compute().a) == [None, None]
+
+
+OPERANDS = pd.DataFrame({
+    "a": pd.array([1, 0, None], "int64[pyarrow]"), "n": pd.array([1, 0, None], "Int64"), "s": TABLE.nullable, "x": [1, 2, 3],
+    "d": pd.array([Decimal(1), Decimal(0), None], pd.ArrowDtype(pa.decimal128(5, 2))),
+}).set_axis(pd.Index([1, 2, 3], dtype="int64[pyarrow]", name="level"))
+
+
+@pytest.mark.filterwarnings("ignore:Engine has switched")
+@pytest.mark.parametrize("expression", [
+    "a + 1 != None", "None != x + a", "n + 1 != @nan", "a.ne(None)", "a.isna() != @nan", "a.abs() != None | x > 2",
+    "s.str.title() != None", "level != None", "index != @nan", "d != @nan"])
+def test_any_operand_of_query(expression):
+    options = {"local_dict": {"nan": np.nan}, "engine": "python"}
+    got = dd.from_pandas(OPERANDS, npartitions=2).query(expression, **options).compute()
+    assert list(got.x) == list(OPERANDS.query(expression, **options).x)
+
+
+def test_operand_that_eval_has_assigned():
+    expression = "b = a + 1\nc = b != None"
+    got = dd.from_pandas(OPERANDS, npartitions=2).eval(expression, engine="python").compute()
+    assert values(got.c) == values(OPERANDS.eval(expression, engine="python").c)

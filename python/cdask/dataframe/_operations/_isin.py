@@ -11,7 +11,7 @@ from ..._conversion._type_info import has_arrow_mark
 from .._calls._members import LISTS
 from .._calls._stored_values import stored_members
 from .._support._exact_results import EXACT_IN_FLOAT
-from .._types._arrow_backed import arrow_times, has_instants, parsed_instant, parsed_numbers
+from .._types._arrow_backed import arrow_times, has_instants, parsed_instant, parsed_strings
 from .._types._integers import numpy_dtype
 
 
@@ -41,13 +41,13 @@ def among_arrow_values(rows: Any, values: Any = None, **kwargs: Any) -> Any:
         return among_integers(rows, values, **kwargs)
     known = [value for value in values if pd.isna(value) is not True]
     parses = any(has_instants(rows._types()[i]) for i in arrow_times(rows)) and any(isinstance(one, str) for one in known)
-    numbers = next(filter(None, (parsed_numbers(known, kind) for kind in set(rows._kinds()))), None)
-    if rows.ndim == 2 and (parses or numbers or len(known) < len(values)):
+    parsed = next(filter(None, (parsed_strings(known, kind) for kind in set(rows._kinds()))), None)
+    if rows.ndim == 2 and (parses or parsed or len(known) < len(values)):
         return rows._assigned({name: rows[name].isin(values) for name in rows._names()})
     if parses and any(parsed_instant(one, rows.dtype) is not one for one in known):
         return rows.isin([parsed_instant(one, rows.dtype) for one in values], **kwargs)
     if len(known) == len(values):
-        return rows.isin(numbers, **kwargs) if numbers else among_integers(rows, values, **kwargs)
+        return rows.isin(parsed, **kwargs) if parsed else among_integers(rows, values, **kwargs)
     return rows.isin(known).astype(bool) | rows.isna() if known else rows.isna()
 
 

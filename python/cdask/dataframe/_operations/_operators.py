@@ -22,7 +22,7 @@ from .._calls._from_memory import from_pandas
 from .._calls._gaps import ARROW_TOTALS, NARROW, as_numbers, for_arithmetic, is_placeholder, places_with_gaps
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
-from .._expression._kinds import FrameBase, RowBase, RowsBase, new_row
+from .._expression._kinds import FrameBase, RowBase, RowsBase, SeriesBase, new_row
 from .._functions._dispatch import dispatch
 from .._functions._level_alignment import aligned, with_paired_columns
 from .._functions._checked_method import CheckedMethod, CheckedOperator
@@ -30,7 +30,7 @@ from .._functions._methods import Method
 from .._functions._numbered import placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
 from .._support._mixed import DelayedTable
-from .._types._arrow_backed import is_null_constant, takes_nulls_for_na, with_wide_integers
+from .._types._arrow_backed import is_arrow_binary, is_null_constant, takes_nulls_for_na, with_missing_of, with_wide_integers
 from .._types._categories import is_ordered
 from .._types._integers import numpy_dtype
 from ._dask_collections import is_dask_array
@@ -108,7 +108,8 @@ def as_duration(lazy, text):
 def comparable(lazy, value):
     """What `value` is beside `lazy`. A whole number beyond 64 bits is farther out than any other whole number."""
     if isinstance(value, str):
-        return as_duration(lazy, value)
+        is_binary = isinstance(lazy, SeriesBase) and is_arrow_binary(lazy._kinds()[0])
+        return value.encode() if is_binary else as_duration(lazy, value)
     if type(lazy).__name__ in ("Series", "Scalar", "Index"):
         value = stored_value(value, lazy._types()[0])
     if type(value) is not int or -2**63 <= value < 2**64:
@@ -268,7 +269,9 @@ def by_pandas(operation, lazy, other, args, kwargs):
     if has_columns and operation.__name__ in OVERFLOWING:
         lazy, other, places = widened(operation.__name__, lazy, other)
         operation = CheckedOperator(operation, places) if any(places) else operation
-    return rowwise_or_aligned(operation, lazy, other)
+    made = rowwise_or_aligned(operation, lazy, other)
+    is_scalar_comparison = operation.__name__ in COMPARISONS and pd.api.types.is_scalar(other) and isinstance(lazy, SeriesBase)
+    return with_missing_of(made, lazy) if is_scalar_comparison else made
 
 
 def aligns_duplicates(lazy, other):

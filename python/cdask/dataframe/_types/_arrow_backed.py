@@ -95,12 +95,18 @@ def arrow_times(rows: Any) -> list[int]:
 
 
 def is_null_constant(value: Any) -> bool:
-    return value is None or value is pd.NaT or bool(pd.api.types.is_float(value) and pd.isna(value))
+    return value is not pd.NA and bool(pd.api.types.is_scalar(value) and pd.isna(value))
 
 
 def takes_nulls_for_na(rows: Any) -> bool:
     """Whether None, NaN and NaT mean <NA> beside one of the columns. Nullable numbers and bools compare them as values."""
-    return any(has_arrow_mark(kind) or is_masked(kind) and _dtypes.dtype(kind) == "string" for kind in rows._kinds())
+    return any(has_arrow_mark(kind) or isinstance(of, pd.ArrowDtype) and _logical.is_decimal(of)
+               or is_masked(kind) and of == "string" for kind, of in zip(rows._kinds(), rows._types()))
+
+
+def is_arrow_binary(kind: int) -> bool:
+    """Arrow compares it with a string as with its bytes in UTF-8."""
+    return has_arrow_mark(kind) and _logical.name_of(_dtypes.dtype(kind)) == "binary"
 
 
 def narrow_arrow_integers(rows: Any) -> list[int]:
@@ -156,10 +162,11 @@ def iso_timestamp(string: str) -> pd.Timestamp:
         return pd.Timestamp(string)
 
 
-def parsed_numbers(strings: list[Any], kind: int) -> list[Any] | None:
-    """Arrow converts a list of strings to the numbers or bools that it is compared with. None: that does not apply, or fails."""
+def parsed_strings(strings: list[Any], kind: int) -> list[Any] | None:
+    """Arrow converts a list of strings to the numbers, bools or bytes beside it. None: that does not apply, or fails."""
     dtype = arrow_dtype(kind)
-    if dtype is not None and dtype.kind in "biuf" and strings and all(isinstance(one, str) for one in strings):
+    are_strings = strings and all(isinstance(one, str) for one in strings)
+    if dtype is not None and (dtype.kind in "biuf" or is_arrow_binary(kind)) and are_strings:
         with contextlib.suppress(ValueError):
             return list(pa.array(strings).cast(dtype.pyarrow_dtype).to_pylist())
     return None
