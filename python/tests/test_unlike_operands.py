@@ -35,6 +35,12 @@ def test_known_categories_of_bools_equal_no_number() -> None:
         check(expression, pd.DataFrame({"c": pd.Categorical([True, False, None])}))
 
 
+@pytest.mark.parametrize("name", [True, 1])
+@pytest.mark.parametrize("keys", [[1, 0, 2], [True, False, True]], ids=str)
+def test_a_group_is_found_by_a_bool_or_a_number(keys: list[Any], name: Any) -> None:
+    check(f"df.groupby('c', observed=True).get_group({name}).n", pd.DataFrame({"c": pd.Categorical(keys), "n": [5, 6, 7]}))
+
+
 @pytest.mark.parametrize("dtype", ["Int8", "UInt64", "boolean", "int32[pyarrow]"])
 def test_nullable_integers_stay_missing_beside_decimals(dtype: str) -> None:
     check("df.x != Decimal(1)", pd.DataFrame({"x": pd.array([1, 0, None], dtype)}))

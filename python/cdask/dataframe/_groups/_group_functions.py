@@ -66,6 +66,15 @@ def check_keys(groups: Any) -> None:
         raise NotImplementedError("resample() supports only aggregations: use groupby(df.index.dt.floor(...))")
 
 
+def is_in_group(key: Any, name: Any) -> Any:
+    """pandas finds a group in a dict, where True is 1. == tells them apart among categories."""
+    if pd.isna(name) is True:
+        return key.isna()
+    if has_categories(key) and (pd.api.types.is_bool(name) or pd.api.types.is_bool_dtype(key.dtype)) and name in (0, 1):
+        return (key == bool(name)) | (key == int(name))
+    return key == name
+
+
 def with_shifted_index(groups: Any, periods: Any, freq: Any, **options: Any) -> Any:
     """shift(freq=): as in pandas, the rows come group by group, with their key columns."""
     if pd.api.types.is_list_like(periods):
@@ -352,7 +361,7 @@ class GroupFunctions:
             raise ValueError(f"get_group: the groupby has {len(self._keys)} keys, but the name has {len(names)} values")
         mask = None
         for key, one in zip(self._keys, names):
-            is_equal = key.isna() if pd.isna(one) is True else key == one
+            is_equal = is_in_group(key, one)
             mask = is_equal if mask is None else mask & is_equal
         return self._rows[mask]
 
