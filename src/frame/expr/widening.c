@@ -48,9 +48,12 @@ static bool is_scalar(const struct col *column)
     return !column->rows || column->kind == COL_SCALAR || column->rows->is_reduced;
 }
 
-/* The type of a column, or of the values that it reduces. */
+/* The type of a column, or of the values that it reduces. A reduction has a plain type, so an
+ * integer that was computed from one counts as its first operand that is not a literal. */
 static dk_type type_of_values(const struct col *column)
 {
+    while (column->kind == COL_CALL && is_scalar(column) && is_plain_integer(column->type))
+        column = column->inputs[column->inputs[0]->kind == COL_LITERAL ? column->ninputs - 1 : 0];
     return column->kind == COL_AGGREGATE && column->a ? column->a->type : column->type;
 }
 
