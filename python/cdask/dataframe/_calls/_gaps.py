@@ -9,12 +9,14 @@ from ..._conversion import _dtypes
 from ..._conversion._retyping import cast
 from ..._conversion._type_info import info
 from .._expression._builders import assigned, column_of
-from .._expression._kinds import FrameBase, RowBase, SeriesBase
+from .._expression._kinds import FrameBase, RowBase, RowsBase, SeriesBase
 from ._arguments import operand
 
 NARROW = frozenset(_abi.dk_type_named(name.encode()) for name in "int8 int16 int32 uint8 uint16 uint32".split())
 INTEGERS = NARROW | {_abi.DK_INT64, _abi.DK_UINT64}
 ARROW_TOTALS = frozenset(info(_abi.dk_type_named(name)).marked for name in (b"Int64", b"UInt64"))
+ARROW_INTEGERS = ARROW_TOTALS | {info(_abi.dk_type_named(name)).marked
+                                 for name in b"Int8 Int16 Int32 UInt8 UInt16 UInt32".split()}
 
 
 def called(name: str, left: Any, right: Any) -> Any:
@@ -80,14 +82,15 @@ def with_gaps_as(lazy: Any, kinds: frozenset[int], wanted: int) -> Any:
     return assigned(lazy, {names[i]: cast(column_of(lazy, names[i]), wanted) for i in places})
 
 
-def narrow_with_gaps(lazy: Any) -> set[Any]:
-    """The dtypes of its narrow integers with gaps."""
-    return {_dtypes.dtype(kind) for i, kind in enumerate(lazy._kinds()) if kind in NARROW and has_gaps(lazy, i)}
+def narrow_with_gaps(*lazies: Any) -> set[Any]:
+    """The dtypes of their narrow integers with gaps."""
+    return {_dtypes.dtype(kind) for lazy in lazies if isinstance(lazy, RowsBase)
+            for i, kind in enumerate(lazy._kinds()) if kind in NARROW and has_gaps(lazy, i)}
 
 
 def for_function(lazy: Any) -> Any:
     """`lazy` with int64 for those. A partition without a gap would give a function narrow integers, which wrap around."""
-    return with_gaps_as(lazy, NARROW, _abi.DK_INT64)
+    return with_gaps_as(lazy, NARROW, _abi.DK_INT64) if isinstance(lazy, RowsBase) else lazy
 
 
 def with_new_gaps(lazy: Any) -> Any:

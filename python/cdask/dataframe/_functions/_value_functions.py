@@ -11,6 +11,7 @@ import pandas as pd
 
 from ... import _tasks
 from ..._conversion import _axes
+from .._calls._gaps import for_function
 from .._calls._native import as_declared
 from .._calls._same_rows import columns_of, labelled
 from .._support._exact_results import EXACT_IN_FLOAT, with_exact_integers
@@ -60,7 +61,7 @@ def arguments_of(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any])
 
 def type_of_rows(rows: Any) -> Any:
     """Errors: Untranslatable."""
-    common = common_type(rows._types()) if rows._names() else None
+    common = common_type(for_function(rows)._types()) if rows._names() else None
     if common is None or not rows.columns.is_unique or rows.columns.nlevels > 1:
         raise Untranslatable("rows with these columns")
     return common

@@ -11,6 +11,7 @@ import pandas as pd
 from ..._computing._replay import reads_early
 from ..._conversion import _carried
 from ..._conversion._pandas_schema import as_for_user
+from .._calls._gaps import for_function
 from .._expression._collections import Collection
 from .._expression._kinds import ScalarBase, new_collection
 from .._functions import _fitting
@@ -208,7 +209,7 @@ vars(of_chunks)["shows_user"] = True  # so its meta is a guess, to which no resu
 
 def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
     """The results of `chunk` in one partition. `meta` does not describe them, so they travel as pickles."""
-    return mapping_of(rows, pickled_chunk, chunk, options).typed(as_described(str)).repartition(npartitions=1)
+    return mapping_of(for_function(rows), pickled_chunk, chunk, options).typed(as_described(str)).repartition(npartitions=1)
 
 
 def pickled_chunk(part: Any, chunk: Callable, options: dict[str, Any]) -> pd.Series:

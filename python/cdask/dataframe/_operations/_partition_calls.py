@@ -214,8 +214,8 @@ class PartitionCalls(RowsBase):
         is_users_call = bool(guess and guess.warns)
         if is_users_call and build is _abi.dk_map_rows and meta.ndim == 2 and meta.columns.empty:
             build = _abi.dk_map_partitions  # a function of rows runs only for columns that are used
-        widened = narrow_with_gaps(self) if is_users_call else ()
-        source = for_function(self) if widened else self
+        widened = narrow_with_gaps(self, *given) if is_users_call else ()
+        source, *given = map(for_function, (self, *given)) if widened else (self, *given)
         flagged = keep_integers(call.function, name, guess, meta) if guess else []
         if is_users_call and type(call.function) is Typed and meta.ndim == 1 and len(meta) and meta.isna().all():
             completing = Completing(call, guess, meta.iloc[:2], functools.partial(with_first_values, meta.iloc[:2]), build)
