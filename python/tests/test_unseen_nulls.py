@@ -201,3 +201,71 @@ def test_arrow_backed_integers_with_a_fill_value():
     assert lazy.add(4, fill_value=1).compute().tolist() == [LARGE + 4, 5]
     with pytest.raises(OverflowError, match=ADVICE):
         lazy.mul(4, fill_value=1).compute()
+
+
+def arrow_backed(dtype, values):
+    rows = pd.DataFrame({"n": pd.array(values, f"{dtype}[pyarrow]")})
+    return rows, dd.from_pandas(rows, npartitions=2)
+
+
+@pytest.mark.parametrize("call", [lambda df: df.n.max() + 1, lambda df: 1 + df.n.sum(skipna=False), lambda df: -df.n.max(),
+                                  lambda df: df.n.max() - df.n.min(), lambda df: abs(df.n.max()),
+                                  lambda df: df.n.max() // 1 % 101, lambda df: df.max()["n"] * 2])
+def test_arithmetic_on_a_reduction_of_arrow_backed_integers(call):
+    rows, df = arrow_backed("int8", [100, 3])
+    assert (call(df) * 100).compute() == call(rows) * 100
+    with pytest.raises(OverflowError, match=ADVICE):
+        (call(df) * 2**60).compute()
+
+
+def test_a_plain_column_wraps_with_a_reduction_of_arrow_backed_integers():
+    rows = pd.DataFrame({"n": pd.array([100, 3], "int64[pyarrow]"), "plain": [LARGE, 1]})
+    df = dd.from_pandas(rows, npartitions=2)
+    assert (df.plain * (df.n.max() + 1)).compute().tolist() == (rows.plain * (rows.n.max() + 1)).tolist()
+
+
+@pytest.mark.parametrize("dtype, value, call", [
+    ("int8", 100, lambda df: df.n.mul(df.n, fill_value=1)), ("uint8", 100, lambda df: df.assign(k=0).groupby("k").n.diff()),
+    ("int64", LARGE, lambda df: df.assign(m=df.n).cumsum(axis=1).m),
+    ("int64", LARGE, lambda df: df.assign(m=df.n).cumprod(axis=1).m),
+    ("int64", LARGE, lambda df: df.assign(m=-df.n).diff(axis=1).m), ("int64", LARGE, lambda df: df.eval("n.abs() * 4")),
+    ("uint64", LARGE, lambda df: df.query("n * n > 5").n)])
+def test_methods_of_arrow_backed_integers(dtype, value, call):
+    rows, df = arrow_backed(dtype, [2, 3])
+    assert call(df).compute().dropna().tolist() == call(rows).dropna().tolist()
+    rows, df = arrow_backed(dtype, [value, 3])
+    with pytest.raises(pa.ArrowInvalid):
+        call(rows)
+    with pytest.raises(OverflowError, match=ADVICE):
+        call(df).compute()
+
+
+@pytest.mark.parametrize("call", [lambda df: df.dot(pd.Series({"k": 1, "n": 4})), lambda df: df.assign(m=-df.n).diff(axis=1).m])
+def test_arithmetic_along_rows_with_known_nulls(call):
+    rows = rows_of(5, None)
+    assert call(from_arrow(rows, None)).compute().dropna().tolist() == call(rows.astype("float64")).dropna().tolist()
+    with pytest.raises(OverflowError, match=ADVICE):
+        call(from_arrow(rows_of(LARGE, None), None)).compute()
+
+
+def test_squares_of_arrow_backed_integers_with_nulls():
+    assert np.square(arrow_backed("int8", [11, None])[1].n).compute().dropna().tolist() == [121]
+    with pytest.raises(OverflowError, match=ADVICE):
+        np.square(arrow_backed("int8", [12, None])[1].n).compute()
+
+
+def scaled(values):
+    return pd.to_numeric(values) * 1000  # which is not translated
+
+
+@pytest.mark.filterwarnings("ignore:the function returned")
+@pytest.mark.parametrize("call", [lambda df: df.k.map_partitions(lambda k, n: n * 1000, df.n).max(),
+                                  lambda df: df.k.map_partitions(lambda k, n: n * 1000, n=df.n, meta=("n", "float64")).max(),
+                                  lambda df: df.k.map_overlap(lambda k, n: n * 1000, 1, 0, df.n).max(),
+                                  lambda df: df.n.reduction(lambda n: (n * 1000).max(), lambda n: n.max(), meta=float),
+                                  lambda df: df.apply(lambda row: row.n * 1000, axis=1).max(),
+                                  lambda df: df.apply(lambda row: scaled(row.n), axis=1).max(),
+                                  lambda df: df.dot(np.array([0, 1000], "int32")).max()])
+def test_narrow_integers_with_nulls_in_arguments_rows_and_chunks(call):
+    table = pa.table({"k": pa.array([0] * 4, pa.int32()), "n": pa.array([2**30, 1, 2, None], pa.int32())})
+    assert call(dd.from_arrow(table).repartition(npartitions=2).fillna(1)).compute() == 2**30 * 1000

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import ast
 import contextlib
+import functools
 import re
 from collections.abc import Callable
 from typing import Any
@@ -36,6 +37,15 @@ def check(name: str, made: Any, estimates: Any, places: list[dict[int, bool]]) -
             warn(message)
 
 
+def checked(name: str, function: Callable[..., Any], operands: tuple[Any, ...], places: list[dict[int, bool]]) -> Any:
+    """function(*operands), whose integers go through check()."""
+    made = function(*operands)
+    if any(of.kind in "iu" for of in pd.DataFrame(made).dtypes):
+        with contextlib.suppress(TypeError):  # strings and decimals do not combine with floats
+            check(name, made, function(*map(with_floats, operands, places)), places)
+    return made
+
+
 class CheckedMethod(Method):
     """A method whose results go through check()."""
 
@@ -44,9 +54,7 @@ class CheckedMethod(Method):
         self.places = places
 
     def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
-        made = super().__call__(thing, *args, **kwargs)
-        check(self.__name__, made, super().__call__(*map(with_floats, (thing, *args), self.places), **kwargs), self.places)
-        return made
+        return checked(self.__name__, functools.partial(super().__call__, **kwargs), (thing, *args), self.places)
 
 
 class CheckedOperator:
@@ -56,11 +64,7 @@ class CheckedOperator:
         self.operation, self.places, self.__name__ = operation, places, operation.__name__
 
     def __call__(self, *operands: Any) -> Any:
-        made = self.operation(*operands)
-        if any(of.kind in "iu" for of in made.dtypes):
-            with contextlib.suppress(TypeError):  # strings and decimals do not combine with floats
-                check(self.__name__, made, self.operation(*map(with_floats, operands, self.places)), self.places)
-        return made
+        return checked(self.__name__, self.operation, operands, self.places)
 
 
 def terms_of(line: str) -> list[str]:

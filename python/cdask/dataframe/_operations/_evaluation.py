@@ -10,7 +10,7 @@ import pandas as pd
 
 from ... import _abi
 from .._calls._arguments import operand
-from .._calls._gaps import may_be_widened, places_with_gaps, with_new_gaps
+from .._calls._gaps import ARROW_TOTALS, may_be_widened, places_with_gaps, with_new_gaps
 from .._calls._members import as_series
 from .._calls._native import MOST
 from .._expression._kinds import new_series
@@ -32,7 +32,7 @@ def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any
     used = {one.strip("`") for one in re.findall(NAME, expr)}
     narrow = [key for key in rows._names() if key in used and may_be_widened(rows[key])]
     if not narrow:
-        places = {i: is_known for i, is_known in places_with_gaps(rows).items() if rows._names()[i] in used}
+        places = {i: is_known for i, is_known in places_with_gaps(rows, ARROW_TOTALS).items() if rows._names()[i] in used}
         return rowwise(CheckedExpression(name, places), rows, *args, **kwargs) if places else None
     made = getattr(rows._assigned({key: rows[key].astype("int64") for key in narrow}), name)(*args, **kwargs)
     if made.ndim == 1:

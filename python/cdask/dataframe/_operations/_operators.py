@@ -19,7 +19,7 @@ from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
 from .._calls._from_memory import from_pandas
-from .._calls._gaps import ARROW_TOTALS, NARROW, as_numbers, for_arithmetic, is_placeholder, places_with_gaps
+from .._calls._gaps import ARROW_INTEGERS, NARROW, as_numbers, for_arithmetic, is_placeholder, places_with_gaps
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_row
@@ -193,7 +193,7 @@ def widened(name: str, lazy: Any, other: Any) -> tuple[Any, Any, list[dict[int, 
     lazy, other = for_arithmetic(lazy), for_arithmetic(other)
     if isinstance(lazy, RowsBase) and not isinstance(other, RowsBase):
         lazy = with_wide_integers(lazy, is_signed=name == "sub")
-    return lazy, other, [places_with_gaps(one, ARROW_TOTALS) for one in (lazy, other)]
+    return lazy, other, [places_with_gaps(one, ARROW_INTEGERS) for one in (lazy, other)]
 
 
 def matched(name, self, other, axis=None, fill_value=None):

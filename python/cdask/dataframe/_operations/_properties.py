@@ -8,10 +8,13 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _axes
+from .._calls._gaps import for_function, places_with_gaps
 from .._calls._native import size_of
 from .._expression._collections import Collection
 from .._expression._kinds import new_collection, new_scalar
+from .._functions._checked_method import CheckedMethod
 from .._functions._dispatch import on_partitions
+from .._functions._rowwise import rowwise
 from ._arrow_stream import pandas_batches
 
 
@@ -163,7 +166,9 @@ class FrameProperties(Collection):
         -------
         Series, or DataFrame if `other` is a dataframe
         """
-        return on_partitions("dot", self, other.compute() if isinstance(other, Collection) else other)
+        rows, other = for_function(self), other.compute() if isinstance(other, Collection) else other
+        places = places_with_gaps(rows)
+        return rowwise(CheckedMethod("dot", [places, {}]), rows, other) if places else on_partitions("dot", rows, other)
 
     __matmul__ = dot
 

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 
 from .._calls._arguments import operand
-from .._calls._gaps import called, for_function
+from .._calls._gaps import called, for_function, has_gaps
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, is_beside, labelled, named_like
 from .._expression._kinds import FrameBase, ScalarBase
@@ -64,7 +64,8 @@ def of_columns(function: np.ufunc, inputs: Any) -> Any:
             operands = inputs if dtype.kind == "b" else [converted(one, dtype) for one in inputs]
         if len(operands) == 2:
             made = columns[0]._like(called(name, *operands))
-        elif name == "square" and not isinstance(operands[0].dtype, np.dtype):  # NumPy wraps even Arrow-backed integers
+        elif name == "square" and not has_gaps(operands[0]) and not isinstance(operands[0].dtype, np.dtype):
+            # NumPy wraps even Arrow-backed integers, unless a null makes floats of them.
             made = columns[0]._like(called("mul", operands[0], operands[0]))
         else:  # a product of integers with gaps does not wrap around
             made = operands[0] * operands[0] if name == "square" else made_of(name, operands[0], [])

@@ -285,7 +285,7 @@ static dk_frame unwrap_differences(dk_frame made, dk_frame x, dk_frame before, b
         dk_frame column = column_at(made, i);
         if (input->type == DK_INT64 && (is_grouped || input->nulls >= NULLS_UNSEEN))
             column = unwrap_difference(column, column_at(x, i), column_at(before, i));
-        else if (!is_grouped && type_is_arrow(input->type) && type_is_nullable(input->type) &&
+        else if (type_is_arrow(input->type) && type_is_nullable(input->type) &&
                  type_is_integer(type_plain(input->type)))
             column = call_function("checked_sub",
                                    (dk_frame[]){column_at(x, i), column_at(before, i)}, 2);
