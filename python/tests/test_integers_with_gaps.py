@@ -21,7 +21,7 @@ CALLS = {"product": lambda df: df.a * df.b, "turned": lambda df: df.b.mul(df.a),
 
 
 def assert_same_numbers(lazy, expected):
-    np.testing.assert_array_equal(lazy.compute().to_numpy("float64"), expected.to_numpy("float64"))
+    np.testing.assert_array_equal(lazy.compute().astype("float64").to_numpy(), expected.to_numpy("float64"))
 
 
 @pytest.fixture(params=["parquet", "feather", "arrow", "persisted"])
