@@ -52,7 +52,8 @@ static bool is_scalar(const struct col *column)
  * integer that was computed from one counts as its first operand that is not a literal. */
 static dk_type type_of_values(const struct col *column)
 {
-    while (column->kind == COL_CALL && is_scalar(column) && is_plain_integer(column->type))
+    while (column->kind == COL_CALL && column->ninputs && is_scalar(column) &&
+           is_plain_integer(column->type))
         column = column->inputs[column->inputs[0]->kind == COL_LITERAL ? column->ninputs - 1 : 0];
     return column->kind == COL_AGGREGATE && column->a ? column->a->type : column->type;
 }
