@@ -269,3 +269,10 @@ def scaled(values):
 def test_narrow_integers_with_nulls_in_arguments_rows_and_chunks(call):
     table = pa.table({"k": pa.array([0] * 4, pa.int32()), "n": pa.array([2**30, 1, 2, None], pa.int32())})
     assert call(dd.from_arrow(table).repartition(npartitions=2).fillna(1)).compute() == 2**30 * 1000
+
+
+@pytest.mark.parametrize("call", [lambda df: df.n.round(-1), lambda df: df.round(decimals=-2).n,
+                                  lambda df: df.round({"n": -1}).n, lambda df: np.round(df.n, -1)])
+def test_narrow_integers_with_nulls_round_up(call):
+    table = pa.table({"n": pa.array([255, 3, None], pa.uint8())})
+    assert call(dd.from_arrow(table)).compute().dropna().tolist() == call(table.to_pandas()).dropna().tolist()

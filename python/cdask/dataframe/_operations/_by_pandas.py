@@ -18,7 +18,7 @@ from ... import _abi
 from ..._computing._replay import PLAIN, defers_value
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
-from .._calls._gaps import as_numbers, has_gaps, typed_like
+from .._calls._gaps import as_numbers, for_function, has_gaps, typed_like
 from .._calls._hive_keys import beside_values
 from .._calls._lookup_tables import mapped_by_table
 from .._calls._native import call, signature
@@ -144,6 +144,12 @@ def computed(values: Any) -> Any:
     return [] if defers_value(values) else values.compute()
 
 
+def rounds_integers(decimals: Any = 0, *args: Any, **kwargs: Any) -> bool:
+    """Whether round() with these arguments may change an integer."""
+    places = dict(decimals).values() if isinstance(decimals, (dict, pd.Series)) else [decimals]
+    return any(pd.api.types.is_integer(one) and one < 0 for one in places)
+
+
 def row_method(follows: str, name: str) -> Callable:
     """The method `name` of pandas' "Series" or "DataFrame", or of an accessor such as "Series.str"."""
     accessor = follows.partition(".")[2] or None
@@ -162,6 +168,8 @@ def row_method(follows: str, name: str) -> Callable:
             rows = typed_like(rows, (*args, *kwargs.values()), name == "fillna")
         if name == "clip":
             rows = as_numbers(rows)
+        if name == "round" and not accessor and rounds_integers(*args, **kwargs):
+            rows = for_function(rows)  # 255 becomes 260 in pandas, which has floats for integers with gaps
         if name in ("map", "replace") and not accessor and args:
             rows = beside_values(rows, keys_of(args[0]))
         if name == "map" and not accessor and args and rows.ndim == 1:
