@@ -352,7 +352,7 @@ def test_sorted_sides_meet_by_their_divisions(kind):
     def side(name):
         numbers = np.sort(random.integers(0, random.integers(1, 50), random.integers(1, 60))) + random.integers(-20, 20)
         rows = pd.DataFrame({name: random.random(len(numbers))}, index=pd.Index(LABELS[kind](numbers), name="k"))
-        return rows, dd.from_pandas(rows, npartitions=int(random.integers(1, 7)))
+        return rows, dd.from_pandas(rows, npartitions=int(random.integers(1, 7)), sort=False)
 
     for _ in range(12):
         (left, a), (right, b) = side("a"), side("b")

@@ -1,4 +1,7 @@
 """Makes dataframes from other libraries' data."""
+import ctypes
+from typing import Any
+
 import numpy as np
 import pandas as pd
 import pyarrow as pa
@@ -86,13 +89,13 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
         The data, which is copied. Column names must be strings or integers. Columns of lists, periods and other objects are
         supported too: pandas runs the operations on them, partition by partition.
     npartitions : int, optional
-        Number of partitions. Default: 1.
+        Number of partitions. Default: 1. There are fewer if there are fewer rows, or with `sort` fewer index values.
     sort : bool
-        Whether to sort by the index if it is not sorted. Rows with equal index values keep their order. An index whose values
-        cannot be compared stays as it is.
+        Whether to sort by the index if it is not sorted. Rows with equal index values keep their order. They are in one
+        partition, unless the index is a MultiIndex or gives no divisions. An index whose values cannot be compared stays as it is.
     chunksize : int, optional
         The number of rows per partition, as an alternative to `npartitions`. The last partition gets the remainder. If the index
-        is not sorted and unique, the rows are instead spread evenly over the same number of partitions.
+        is not sorted, or repeats and `sort` is False, the rows are instead spread evenly over the same number of partitions.
 
     Returns
     -------
@@ -118,20 +121,44 @@ def from_pandas(data, npartitions=None, sort=True, chunksize=None):
         npartitions = max(1, -(-len(data) // chunksize))
     data = with_supported_dtypes(in_index_order(data) if sort else data.copy())
     schema = schema_of(data)
-    table = _arrow.table(schema.encode(data, as_days=True))
-    made = cut(table, 1 if npartitions is None else npartitions, new_series if data.ndim == 1 else new_frame)
+    encoded = schema.encode(data, as_days=True)
+    made = cut(_arrow.table(encoded), 1 if npartitions is None else npartitions, new_series if data.ndim == 1 else new_frame)
+    made = cut_as_in_dask(made, encoded.index, chunksize, sort)
     made = schema.typed(with_known_missing(made, data, schema), _abi.DK_CATEGORIES_PRESENT)
-    made = made if chunksize is None else in_full_chunks(made, data.index, chunksize)
     if isinstance(data.index, (pd.DatetimeIndex, pd.TimedeltaIndex)) and data.index.freq is not None:
         made = _axes.with_property(made, _axes.FREQUENCY, data.index.freq)
     return made
 
 
-def in_full_chunks(rows, index, chunksize):
-    """The library cuts a table into partitions of equal size. Dask fills all but the last."""
-    if len(index) <= chunksize or not len(index) % chunksize or not rows.known_divisions or not index.is_unique:
+def cut_as_in_dask(rows: Any, index: pd.Index, chunksize: int | None, is_sorted: bool) -> Any:
+    """The library cuts a table into partitions of equal size. Dask fills all chunks but the last, and keeps equal index values
+    in one partition."""
+    count = rows.npartitions
+    if count == 1 or isinstance(index, pd.MultiIndex) or chunksize is None and (not is_sorted or isinstance(index, pd.RangeIndex)):
         return rows
-    return rows.repartition(divisions=[*index[::chunksize], index[-1]])
+    if not rows.known_divisions or not (is_sorted or index.is_unique):
+        return rows
+    numbers = np.arange(count)
+    even = numbers * (len(index) // count) + np.minimum(numbers, len(index) % count)
+    starts = even if chunksize is None else numbers * chunksize
+    starts = starts if index.is_unique else at_new_values(starts, index)
+    if np.array_equal(starts, even):
+        return rows
+    # repartition() would move no row if the divisions stay the same.
+    table = _arrow.table(index[[*starts, -1]].to_series().reset_index(drop=True))
+    try:
+        return rows._like(_abi.dk_repartition_by(rows._frame, ctypes.byref(_abi.dk_repartition_options(divisions=table))))
+    finally:
+        _abi.dk_table_unref(table)
+
+
+def at_new_values(starts: np.ndarray, index: pd.Index) -> np.ndarray:
+    """Moves the first row of each partition to where a value of the sorted index begins. Each partition keeps a value, so
+    there are fewer only if there are fewer values."""
+    firsts = np.flatnonzero(~index.duplicated())
+    numbers = np.arange(min(len(starts), len(firsts)))
+    skipped = np.maximum.accumulate(firsts.searchsorted(starts[numbers], "right") - 1 - numbers)
+    return firsts[numbers + np.minimum(skipped, len(firsts) - len(numbers))]
 
 
 def in_index_order(data):
