@@ -13,9 +13,7 @@ import numpy as np
 import pandas as pd
 
 from ..._binding._lifetime import Lazy
-from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import NO_ROWS
-from .._calls._gaps import has_gaps
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._collections import Collection
 from .._functions._dispatch import on_all_rows
@@ -26,9 +24,8 @@ from .._types._categories import dtype_of, is_ordered
 from .._types._integers import has_long_integers, with_na
 from ._by_column import by_column
 from ._isin import among_stored_values
-from ._object_keys import as_objects
 from ._query import queried
-from ._replacements import replacing_stored_values
+from ._replacements import replacing_stored_values, with_none
 
 ONE_FOR_EACH_ROW = {"where": ("cond", "other"), "mask": ("cond", "other"), "clip": ("lower", "upper"), "repeat": ("repeats",)}
 
@@ -119,18 +116,6 @@ def looked_up(column: Any, func: Any = None, *args: Any, **kwargs: Any) -> Any:
             return column.cat.rename_categories(values)
     table = pd.Series(func) if type(func) is dict and all(isinstance(one, int) for one in func.values()) else func
     return column.map(with_na(table), *args, **kwargs).astype(table.dtype) if has_long_integers(table) else None
-
-
-def with_none(rows: Any, *args: Any, **kwargs: Any) -> Any:
-    """replace(np.nan, None), which programs call before they export rows. Only objects can be None."""
-    pairs = list(args[0].items()) if len(args) == 1 and type(args[0]) is dict else [args] if len(args) == 2 else []
-    if kwargs or len(pairs) != 1 or pairs[0][1] is not None or not isinstance(pairs[0][0], float) or not np.isnan(pairs[0][0]):
-        return None
-
-    def objects(column: Any) -> Any:
-        can_be_nan = column.dtype.kind == "f" or holds_strings(column.dtype) or column.dtype.kind in "iu" and has_gaps(column)
-        return as_objects(column) if can_be_nan else column
-    return objects(rows) if rows.ndim == 1 else rows._assigned({name: objects(rows[name]) for name in rows._names()})
 
 
 INSTEAD: dict[str, Callable] = {"isin": among_stored_values, "Series.map": looked_up,

@@ -11,11 +11,13 @@ import pandas as pd
 from ..._conversion import _labels
 from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import operand
+from .._calls._gaps import has_gaps
 from .._calls._native import made_of, signature
 from .._calls._stored_values import class_stored_as, stored_members, stored_value
 from .._expression._builders import column_of
 from .._functions._rowwise import or_of_real_rows
 from .._support._exact_results import EXACT_IN_FLOAT
+from ._object_keys import as_objects
 
 Pairs = list[tuple[Any, Any]]
 NOT_GIVEN = pd.api.extensions.no_default
@@ -57,22 +59,53 @@ def replacing_stored_values(otherwise: Callable) -> Callable:
 
 def stored_pairs(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[Any, Pairs]:
     """The converted pairs of the columns in which replace() looks for such values."""
-    names = rows._names() if rows.ndim == 2 else [rows.name]
+    names, pairs = rows._names() if rows.ndim == 2 else [rows.name], given_pairs(rows, args, kwargs)
+    return {name: [(stored_value(old, of), stored_value(new, of)) for old, new in pairs[name]]
+            for name, of in zip(names, rows._types())
+            if name in pairs and class_stored_as(of) and stored_members([old for old, _ in pairs[name]], of) is not None}
+
+
+def with_none(rows: Any, *args: Any, **kwargs: Any) -> Any:
+    """replace() with None for NaN, which programs call before they export rows. Only objects can be None."""
+    def can_be_nan(column: Any) -> bool:
+        return column.dtype.kind == "f" or holds_strings(column.dtype) or column.dtype.kind in "iu" and has_gaps(column)
+
+    def replaced_by(column: Any, own: Pairs) -> Any:
+        others = [(old, new) for old, new in own if not is_nan(old)]
+        made = column.replace([old for old, _ in others], [new for _, new in others]) if others else column
+        return as_objects(made) if can_be_nan(column) else made
+
+    pairs = given_pairs(rows, args, kwargs)
+    if not pairs or not all(map(makes_none_of_nan, pairs.values())):
+        return None
+    if rows.ndim == 1:
+        return replaced_by(rows, pairs[rows.name])
+    return rows._assigned({name: replaced_by(rows[name], pairs[name]) for name in rows._names() if name in pairs})
+
+
+def is_nan(value: Any) -> bool:
+    return isinstance(value, float) and math.isnan(value)
+
+
+def makes_none_of_nan(pairs: Pairs) -> bool:
+    return any(is_nan(old) for old, _ in pairs) and all(new is None for old, new in pairs if is_nan(old) or is_missing(new))
+
+
+# ---- the forms of the arguments ----
+
+def given_pairs(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[Any, Pairs]:
+    """The pairs of each column for which the arguments give single values and no patterns."""
     try:
         given = signature(pd.Series.replace).bind(rows, *args, **kwargs).arguments
         old, new = as_builtin(given["to_replace"]), as_builtin(given.get("value", NOT_GIVEN))
-        pairs = pairs_by_column(names, old, new, any_pairs) if rows.ndim == 2 else {rows.name: any_pairs(old, new)}
+        pairs = pairs_by_column(rows._names(), old, new, any_pairs) if rows.ndim == 2 else {rows.name: any_pairs(old, new)}
     except (TypeError, ValueError, KeyError):  # pandas says what is wrong
         return {}
     if given.get("regex", False) is not False:
         return {}
-    return {name: [(stored_value(old, of), stored_value(new, of)) for old, new in pairs[name]]
-            for name, of in zip(names, rows._types())
-            if name in pairs and class_stored_as(of) and stored_members([old for old, _ in pairs[name]], of) is not None
-            and not any(new is NOT_GIVEN or pd.api.types.is_list_like(new) for _, new in pairs[name])}
+    return {name: own for name, own in pairs.items()
+            if not any(new is NOT_GIVEN or pd.api.types.is_list_like(new) for _, new in own)}
 
-
-# ---- the forms of the arguments ----
 
 def as_builtin(given: Any) -> Any:
     """The dict or list that pandas takes an argument for."""
@@ -130,7 +163,7 @@ def is_number(value: Any) -> bool:
 
 
 def is_missing(value: Any) -> bool:
-    return value is None or value is pd.NA or isinstance(value, float) and math.isnan(value)
+    return value is None or value is pd.NA or is_nan(value)
 
 
 # ---- one column ----
