@@ -54,6 +54,12 @@ def test_arrow_binary_and_times(expression: str) -> None:
 
 
 @needs_pandas(3, 1, reason="reads categories of numbers as strings")
+def test_categories_after_an_empty_partition_join_no_strings() -> None:
+    table = pd.DataFrame({"k": [0, 1, 1, 2], "s": ["1", "2", "01", "x"], "n": range(4)})
+    check("df[df.n > 1].astype({'k': 'category'}).merge(df[['s']], left_on='k', right_on='s').n", table)
+
+
+@needs_pandas(3, 1, reason="reads categories of numbers as strings")
 @pytest.mark.parametrize("how", ["inner", "left", "right"])
 @pytest.mark.parametrize("keys", [[1, 2, 3, 1], [None, 2, 3, 1], [True, False, True, True], ["1", "3", "1", "x"]], ids=str)
 def test_unknown_categories_join_strings_only_if_they_are_strings(how: str, keys: list[Any]) -> None:

@@ -372,7 +372,10 @@ def has_number_categories(key: Any) -> bool:
     source = new_series(_abi.dk_category_source(key._frame))
     if not knows_categories(key.dtype) and not is_near(source):
         return False
-    categories = first_dtype(key if knows_categories(key.dtype) else source, nrows=SHOWING_ROWS).categories
+    column = key if knows_categories(key.dtype) else source
+    categories = first_dtype(column, nrows=SHOWING_ROWS).categories
+    if not len(categories):
+        categories = first_dtype(column, column.npartitions, SHOWING_ROWS).categories
     return categories.dtype.kind in "biuf" and len(categories) > 0
 
 
