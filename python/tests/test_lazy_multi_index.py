@@ -14,6 +14,8 @@ CALLS = ["len(I)", "I.shape", "I.name", "str(I.dtype)", "tuple(I)", "tuple(I.tol
          "F[I.isin(['y', 'z'], level='b')]", "F[I.isin(F[F.v > 3].index)]", "F.assign(m=I.map(lambda key: key[1] * 2))",
          "F.set_axis(I.map(lambda key: key[1] * 2))", "F.assign(key=I)", "F.drop(F[F.v > 4].index)",
          "F.reset_index(drop=True).set_index(I)", "F.reset_index(drop=True).set_axis(I)", "F.set_index([I, 'v'], drop=False)",
+         "F[(F.v > 0) & ~I.duplicated()]", "df.assign(m=I.isin([(3, 'z')]))", "df[~I.duplicated()]", "df.assign(key=I)",
+         "df.assign(b=I.get_level_values('b'))", "F.assign(key=F.sort_values('v', ascending=False).index)",
          "df.set_axis(table.set_index(['b', 'v']).index)", "df.set_index(table.set_index(['b', 'v']).index)"]
 
 

@@ -21,7 +21,8 @@ def test_as_pandas(expression):
 @pytest.mark.parametrize("expression", [
     "df.sum() / df.sum().sum()", "df / df.sum().sum()", "df.a * df[['a']].sum().max()", "df[df.v > df.min().max()]",
     "df - df.sum().sort_values()", "df.a.isin(df.min().values)", "df[df.a.isin(df[df.v > 2].a.values)]",
-    "df.set_index(['a', 'v']).index.isin(df[df.a > 1].set_index(['a', 'v']).index).sum()"])
+    "df.set_index(['a', 'v']).index.isin(df[df.a > 1].set_index(['a', 'v']).index).sum()",
+    "(lambda rows: rows[(rows.z > 1) & ~rows.index.duplicated()])(df.assign(z=df.a).set_index(['a', 'v']))"])
 def test_a_function_before_them_is_called_once(expression):
     calls = []
     lazy = dd.from_pandas(ROWS, npartitions=2).map_partitions(lambda part: calls.append(len(part)) or part, meta=ROWS.iloc[:0])

@@ -22,7 +22,7 @@ from ._calls._arguments import label_list, of_all_rows, operand, refuse_lazy
 from ._calls._from_memory import from_dict
 from ._calls._hive_keys import tell_of_strings
 from ._calls._same_rows import side_by_side
-from ._expression._kinds import FrameBase, MultiIndexBase, SeriesBase, constructs
+from ._expression._kinds import FrameBase, SeriesBase, constructs
 from ._families import FrameFamilies, SeriesFamilies
 from ._formats._orc import OrcWriting
 from ._formats._parquet_writing import ParquetWriting
@@ -31,7 +31,7 @@ from ._formats._writing import Writing
 from ._functions._dispatch import on_partitions
 from ._functions._mapped import Overlapping
 from ._functions._meta import example, example_index, example_of_schema, without_words
-from ._functions._numbered import is_for_rows, is_mask, placed
+from ._functions._numbered import is_for_rows, is_mask, paired_if_index, placed
 from ._operations._memory_usage import bytes_per_column
 from ._operations._partition_calls import PartitionCalls
 from ._functions._rowwise import matched, rowwise
@@ -718,8 +718,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                     made = made._assigned(dict(zip(names, columns_for(made[name].columns, value))))
                     continue
                 value = only_column(value, name)
-            if isinstance(value, MultiIndexBase):
-                value = value.to_series()
+            value = paired_if_index(made, value)
             if isinstance(value, pd.Series):
                 value = matched(made, copied(value))
             value = placed(made, value, name) if is_for_rows(value) else of_all_rows(value)

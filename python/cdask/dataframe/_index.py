@@ -15,6 +15,7 @@ from .._support import _absent
 from ._expression._collections import Collection
 from ._expression._kinds import constructs
 from ._frames import Series
+from ._functions._numbered import paired_if_index
 from ._multi_index import MultiIndex  # pickles of earlier releases look for it here
 from ._operations._datetimes import Datetimes
 from ._operations._lists import Accessor
@@ -65,7 +66,8 @@ def mapped_divisions(divisions: pd.Series, mapper: Any) -> tuple | None:
 
 def comparison(name: str) -> Callable[[Index, Any], Series]:
     def method(self: Index, other: Any, axis: Any = None, level: None = None, fill_value: Any = None) -> Series:
-        return getattr(self.to_series(), name)(other, axis, level, fill_value)
+        own = paired_if_index(other, self) if type(other) is Series else self
+        return getattr(self.to_series() if own is self else own, name)(other, axis, level, fill_value)
     method.__name__, method.__doc__ = name, getattr(Series, name).__doc__
     return method
 

@@ -70,7 +70,7 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
     @property
     def has_duplicates(self) -> Any:
         """Whether a tuple occurs more than once, as a Scalar."""
-        return self.duplicated().any()
+        return self._columns().duplicated().any()
 
     @property
     def is_unique(self) -> Any:
@@ -242,12 +242,13 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
 
         Returns
         -------
-        Series
+        Array
+            Of bools. As in pandas, it is paired with rows by position.
         """
         if level is not None:
-            return self.get_level_values(level).to_series().isin(values).rename(None)
+            return self.get_level_values(level).to_series().isin(values).values
         tuples = [] if defers_value(values) else list(iter(values))
-        return rowwise(is_among, levels_of(self)[0], tuples, meta=pd.Series([True]))
+        return rowwise(is_among, levels_of(self)[0], tuples, meta=pd.Series([True])).values
 
     def duplicated(self, keep: str | bool = "first") -> Any:
         """Whether each tuple is a repetition.
@@ -261,9 +262,10 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
 
         Returns
         -------
-        Series
+        Array
+            Of bools. As in pandas, it is paired with rows by position.
         """
-        return self._columns().duplicated(keep=keep)
+        return self._columns().duplicated(keep=keep).values
 
     def drop_duplicates(self, *, keep: str | bool = "first") -> MultiIndex:
         """Drops repeated tuples.

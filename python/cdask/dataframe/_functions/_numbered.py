@@ -8,6 +8,8 @@ import pandas as pd
 
 from .._calls._from_memory import from_pandas
 from .._calls._native import size_of
+from .._calls._same_rows import is_beside, share_partitions
+from .._expression._kinds import MultiIndexBase, SeriesBase
 from ._rowwise import rowwise
 
 
@@ -48,6 +50,17 @@ def placed(rows: Any, values: Any, name: Any = None) -> Any:
 def placed_like(rows: Any, column: Any, name: Any = None) -> Any:
     """The same of a lazy column that has rows of its own."""
     return rowwise(Placed(name), numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
+
+
+def paired_if_index(rows: Any, other: Any) -> Any:
+    """A lazy index as a column of `rows`; anything else as it is. An index has no labels of its own, so pandas pairs it with
+    the rows by position. Rows that were filtered from its rows keep the values that they came with."""
+    if not isinstance(other, MultiIndexBase) and not (isinstance(other, SeriesBase) and type(other).__name__ == "Index"):
+        return other
+    column = other.to_series()
+    if is_beside(rows, column) or share_partitions(rows, column):
+        return column if isinstance(other, MultiIndexBase) else other
+    return placed_like(rows, column).rename(other.name)
 
 
 def is_mask(values: Any) -> bool:

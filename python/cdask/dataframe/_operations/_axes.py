@@ -286,7 +286,7 @@ class FrameAxes(Collection):
             made = rows.copy()
             made.columns = labels
             return made
-        if isinstance(labels, (MultiIndexBase, pd.MultiIndex)):
+        if isinstance(labels, (MultiIndexBase, pd.MultiIndex)) and labels.nlevels > 1:
             return rows.set_index(labels, sort=False)
         name = getattr(labels, "name", None)
         made = rows.set_index((placed(rows, labels) if is_for_rows(labels) else labels).rename(name), sort=False)
