@@ -10,7 +10,7 @@ ROWS = pd.DataFrame({"a": [1, 2, 3, 3], "v": [0, 1, 2, 3]})
 
 @pytest.mark.parametrize("call", [
     "F.assign(number=df.index)", "df.assign(key=F.index)", "df.assign(key=F.index + 1)", "df.v + F.index",
-    "F.index - df.v", "F.index > df.v", "tuple(F.index - df.index)", "df[df.v == F.index]",
+    "F.index - df.v", "df[F.index > df.v]", "tuple(F.index - df.index)", "df[df.v == F.index]",
     "df.assign(m=F.index.isin([1]))", "df.sort_values('v', ascending=False).assign(number=df.index)"])
 def test_as_pandas(call):
     indexed = "df.set_index('a') if lib is pd else df.set_index('a', sort=False)"
