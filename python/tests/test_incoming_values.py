@@ -64,3 +64,9 @@ def test_nan_becomes_none_in_each_form_of_replace(call: str) -> None:
     table = pd.DataFrame({"x": [1.5, np.inf, np.nan, -np.inf], "y": [np.nan, 2, 3, 4], "n": range(4)})
     made, wanted = (eval(call, {"df": rows, "np": np}) for rows in (dd.from_pandas(table, npartitions=2), table))
     assert repr(made.compute().to_dict("list")) == repr(wanted.to_dict("list"))
+
+
+def test_none_in_one_column_drops_no_replacement_of_another() -> None:
+    table = pd.DataFrame({"x": [1.5, np.nan], "s": ["a", "b"]})
+    with pytest.raises((TypeError, ValueError)):
+        dd.from_pandas(table, npartitions=2).replace({"x": {np.nan: None}, "s": {"a": (1, 2, 3)}}).compute()

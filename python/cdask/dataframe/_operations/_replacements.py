@@ -62,7 +62,8 @@ def stored_pairs(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> di
     names, pairs = rows._names() if rows.ndim == 2 else [rows.name], given_pairs(rows, args, kwargs)
     return {name: [(stored_value(old, of), stored_value(new, of)) for old, new in pairs[name]]
             for name, of in zip(names, rows._types())
-            if name in pairs and class_stored_as(of) and stored_members([old for old, _ in pairs[name]], of) is not None}
+            if name in pairs and class_stored_as(of) and stored_members([old for old, _ in pairs[name]], of) is not None
+            and has_single_values(pairs[name])}
 
 
 def with_none(rows: Any, *args: Any, **kwargs: Any) -> Any:
@@ -76,7 +77,7 @@ def with_none(rows: Any, *args: Any, **kwargs: Any) -> Any:
         return as_objects(made) if can_be_nan(column) else made
 
     pairs = given_pairs(rows, args, kwargs)
-    if not pairs or not all(map(makes_none_of_nan, pairs.values())):
+    if not pairs or not all(has_single_values(own) and makes_none_of_nan(own) for own in pairs.values()):
         return None
     if rows.ndim == 1:
         return replaced_by(rows, pairs[rows.name])
@@ -94,17 +95,18 @@ def makes_none_of_nan(pairs: Pairs) -> bool:
 # ---- the forms of the arguments ----
 
 def given_pairs(rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[Any, Pairs]:
-    """The pairs of each column for which the arguments give single values and no patterns."""
+    """The pairs of each column that the arguments name. There are none if they are patterns."""
     try:
         given = signature(pd.Series.replace).bind(rows, *args, **kwargs).arguments
         old, new = as_builtin(given["to_replace"]), as_builtin(given.get("value", NOT_GIVEN))
         pairs = pairs_by_column(rows._names(), old, new, any_pairs) if rows.ndim == 2 else {rows.name: any_pairs(old, new)}
     except (TypeError, ValueError, KeyError):  # pandas says what is wrong
         return {}
-    if given.get("regex", False) is not False:
-        return {}
-    return {name: own for name, own in pairs.items()
-            if not any(new is NOT_GIVEN or pd.api.types.is_list_like(new) for _, new in own)}
+    return pairs if given.get("regex", False) is False else {}
+
+
+def has_single_values(pairs: Pairs) -> bool:
+    return not any(new is NOT_GIVEN or pd.api.types.is_list_like(new) for _, new in pairs)
 
 
 def as_builtin(given: Any) -> Any:
