@@ -24,7 +24,7 @@ from .._expression._index_levels import level_names
 from .._expression._kinds import FrameBase, SeriesBase, new_series
 from .._functions._level_alignment import with_categories_of
 from .._functions._meta import is_near
-from .._types._categories import SHOWING_ROWS, as_values, as_values_unless_equal, dtype_of, first_dtype, is_ordered
+from .._types._categories import SHOWING_ROWS, as_values, as_values_unless_equal, dtype_of, is_ordered
 from ._common_types import INDEX, as_exact_integers, as_objects_if_mixed, converted, dtype_like, is_column, is_rounded, mix_signs
 from ._dask_collections import own_rows
 from ._join_labels import INDICATOR, JoinLabels
@@ -372,10 +372,7 @@ def has_number_categories(key: Any) -> bool:
     source = new_series(_abi.dk_category_source(key._frame))
     if not knows_categories(key.dtype) and not is_near(source):
         return False
-    column = key if knows_categories(key.dtype) else source
-    categories = first_dtype(column, nrows=SHOWING_ROWS).categories
-    if not len(categories):
-        categories = first_dtype(column, column.npartitions, SHOWING_ROWS).categories
+    categories = dtype_of(key if knows_categories(key.dtype) else source, SHOWING_ROWS).categories
     return categories.dtype.kind in "biuf" and len(categories) > 0
 
 

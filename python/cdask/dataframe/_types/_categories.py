@@ -23,11 +23,11 @@ def first_dtype(column: Any, npartitions: int = 1, nrows: int = 1) -> pd.Categor
     return pd.CategoricalDtype([]) if defers_reading() else column._head(nrows, npartitions).dtype
 
 
-def dtype_of(column: Any) -> pd.CategoricalDtype:
-    """The type of a column of categories, with those that its type or else its first row knows. Other partitions are computed
+def dtype_of(column: Any, nrows: int = 1) -> pd.CategoricalDtype:
+    """The type of a column of categories, with those that its type or else its first rows know. Other partitions are computed
     only if the first one is empty."""
-    found = first_dtype(column)
-    return first_dtype(column, column.npartitions) if not len(found.categories) and column.npartitions > 1 else found
+    found = first_dtype(column, nrows=nrows)
+    return first_dtype(column, column.npartitions, nrows) if not len(found.categories) and column.npartitions > 1 else found
 
 
 def stay_categories(columns: list[Any]) -> bool:
