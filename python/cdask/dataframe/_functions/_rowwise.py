@@ -53,8 +53,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
         column = rowwise(function, args[0].to_series(), *args[1:], meta=meta, **kwargs)
         return new_scalar(_abi.dk_first(column._frame))
     if isinstance(function, np.ufunc):  # pandas has floats for integers with gaps, which do not wrap around
-        args = tuple(for_function(one) if isinstance(one, (FrameBase, SeriesBase)) else one
-                     for one in args)
+        args = tuple(map(for_function, args))
     function, args, kwargs = with_exact_integers(function, args, kwargs)
     needs_nulls = tells_objects_from_bools(function, args, kwargs)
     lazies: list[Collection] = []
