@@ -1328,4 +1328,5 @@ typedef enum dk_categories {
     DK_CATEGORIES_DECLARED = 2,
 } dk_categories;
 dk_frame dk_with_categories(dk_frame series, const dk_table *like, dk_categories how);
+dk_frame dk_category_origin(dk_frame series);
 dk_status dk_type_categories(dk_context *dk, dk_type type, dk_table **out, dk_error *err);

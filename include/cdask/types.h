@@ -139,6 +139,13 @@ typedef enum dk_categories {
  * Errors (carried): DK_ETYPE (one of them is not categorical), DK_ENOTSUP (too many types). */
 DK_API dk_frame dk_with_categories(dk_frame series, const dk_table *like, dk_categories how);
 
+/* Returns a series whose values have the type of the categories of `series`, and that needs as few
+ * steps as possible: what dk_astype() has made categorical, or else the categorical series as a
+ * file or a function gave it. Any other series is returned as it is. Use it to convert categories
+ * of different types before they are joined, since the int8 1 and the int64 1 are two categories.
+ * Errors (carried): DK_EINVAL (it is no series). */
+DK_API dk_frame dk_category_origin(dk_frame series);
+
 /* Makes a series without rows that has the categories of `type`.
  * Ownership: `*out` is the caller's.
  * Errors: DK_ETYPE (the type has none), DK_ENOMEM. */

@@ -1406,5 +1406,6 @@ functions(
     dk_type_describe=(None, context_p, dk_type, POINTER(dk_type_info)),
     dk_type_make=(dk_status, context_p, dk_type_id, c_void_p, c_size_t, POINTER(dk_type), error_p),
     dk_with_categories=(dk_frame, dk_frame, table_p, dk_categories),
+    dk_category_origin=of_frame,
     dk_type_categories=(dk_status, context_p, dk_type, POINTER(table_p), error_p),
 )

@@ -6,8 +6,10 @@
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/expr/operate.h"
+#include "frame/expr/origins.h"
 #include "frame/expr/types.h"
 #include "frame/expr/unset.h"
+#include "frame/ops/operator.h"
 
 dk_status categories_cast(dk_context *dk, const struct col *column, dk_type type,
                           const struct col **out, dk_error *err)
@@ -71,6 +73,60 @@ dk_frame dk_category_source(dk_frame series)
     const struct col *column = series.expression->columns[0];
     const struct col *source = column->category_source ? column->category_source : column;
     return hand_out(frame_series(series.dk, source->rows, series.expression->names[0], source));
+}
+
+/* The column that was made the index of `rows`. NULL: a file, a function or several inputs have
+ * made it. */
+static const struct col *column_of_index(const struct rowset *rows)
+{
+    while (rows->kind == ROWS_FILTER || rows->kind == ROWS_REGROUPED) {
+        const struct regroup *regroup = rows->regroup;
+        if (regroup && (regroup->ninputs != 1 || regroup->operator->sets_index))
+            return regroup->ninputs == 1 && regroup->nkeys ? regroup->inputs[0]->columns[0] : NULL;
+        rows = regroup ? regroup->inputs[0]->rows : rows->left;
+    }
+    const struct col *key = rows->kind == ROWS_GROUP ? rows->column : NULL;
+    bool has_strings = key && key->kind == COL_CALL && key->function->id == FUNCTION_WORDS;
+    return has_strings ? key->inputs[0] : key;
+}
+
+/* The column whose values `column` has moved or picked. NULL: none, or several. */
+static const struct col *moved_column(const struct col *column)
+{
+    if (column->kind == COL_INDEX)
+        return column_of_index(column->rows);
+    if (column->kind != COL_SOURCE)
+        return column->kind == COL_CALL ? NULL : column->a;
+    const struct regroup *regroup = column->rows->regroup;
+    const struct col *found = NULL;
+    for (int32_t i = 0; regroup && !found && i < regroup->ninputs; i++)
+        found = origin_in_input(regroup, column->number, i);
+    return found;
+}
+
+static const struct col *category_origin(const struct col *column)
+{
+    while (type_base(column->type) == DK_CATEGORY) {
+        bool is_cast = column->kind == COL_CALL && column->function->id == FUNCTION_ASTYPE;
+        const struct col *before = is_cast ? column->inputs[0] : moved_column(column);
+        if (!before || !before->rows || before->rows->is_reduced ||
+            (!is_cast && type_base(before->type) != DK_CATEGORY))
+            break;
+        column = before;
+    }
+    return column;
+}
+
+dk_frame dk_category_origin(dk_frame series)
+{
+    NEED_FRAMES(series);
+    building_begin(series.dk);
+    if (series.expression->error)
+        return hand_out(series);
+    if (series.expression->shape != SHAPE_SERIES)
+        return hand_out(frame_fail(series.dk, DK_EINVAL, "category_origin: needs a series"));
+    const struct col *origin = category_origin(series.expression->columns[0]);
+    return hand_out(frame_series(series.dk, origin->rows, series.expression->names[0], origin));
 }
 
 /* ---- tables ---- */

@@ -205,6 +205,17 @@ static dk_status categories_before_join(dk_context *dk, struct trial *trial)
     return compute_rows(dk_drop_duplicates(names, (dk_names){0}, DK_KEEP_FIRST, true), 3);
 }
 
+/* The three numbers that became categories, though the join keeps two. */
+static dk_status numbers_of_categories(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "k", "a", 4, 2, &status), b = numbers(dk, "k", "b", 3, 3, &status);
+    (void)trial;
+    DK_TRY(status);
+    b = dk_assign(b, "name", dk_astype(dk_col(b, "b"), DK_CATEGORY));
+    return compute_rows(dk_category_origin(dk_col(join_on(a, b, "k", "k"), "name")), 3);
+}
+
 /* Enough rows to be grouped before the join. Only the plan is made. */
 static dk_status partial_groups(dk_context *dk, struct trial *trial)
 {
@@ -309,6 +320,7 @@ static const struct scenario scenarios[] = {
     {"chain_of_filters", chain_of_filters},
     {"numbered_rows", numbered_rows},
     {"categories_before_join", categories_before_join},
+    {"numbers_of_categories", numbers_of_categories},
     {"partial_groups", partial_groups},
 };
 
