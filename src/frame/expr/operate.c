@@ -349,15 +349,15 @@ dk_status column_call_stored(dk_context *dk, const struct column_function *funct
     return call_met(dk, &meeting, type, out, err);
 }
 
-/* Whether a bool may be compared with a number here. Unknown categories are not taken for bools,
- * so that the optimizer still sees their comparisons with numbers. */
+/* Whether a bool may be compared with a number here. */
 static bool may_mix_bools(dk_context *dk, const struct col *category, const struct col *literal)
 {
     if (type_base(category->type) != DK_CATEGORY || literal->kind != COL_LITERAL ||
         !type_is_countable(literal->type))
         return false;
     struct logical_type type = type_lookup(dk, category->type);
-    return (type.categories && type.value_type == DK_BOOL) != (literal->type == DK_BOOL);
+    return !type_knows_categories(&type) ||
+           (type.value_type == DK_BOOL) != (literal->type == DK_BOOL);
 }
 
 /* Replaces such an == or != by the function that tells them apart. */

@@ -25,7 +25,7 @@ from .._expression._index_levels import level_called, levels_of, with_labels
 from .._expression._kinds import FrameBase, RowsBase, new_series
 from .._support._typed import type_with_na
 from .._types._categories import dtype_of
-from .._types._level_categories import categories_of_levels
+from .._types._level_categories import categories_of_levels, with_alike_levels
 from ._gather import gathered
 from ._lookups import shared_level
 from ._rowwise import by_position
@@ -108,6 +108,8 @@ def aligned(left: Any, right: Any, level: Any = None) -> tuple[Any, Any]:
         return left, right
     if not left._names() or not right._names() or is_beside(left, right):
         return left, right
+    if not (has_categorical_index(left) and has_categorical_index(right)):  # pandas aligns these
+        left, right = with_alike_levels([left, right])
     counts = [_abi.dk_frame_index_nlevels(side._frame) for side in (left, right)]
     ours, theirs = numbered(left, "left"), numbered(right, "right")
     if min(counts) == 1 < max(counts):

@@ -13,9 +13,9 @@ from .._calls._arguments import operand
 from .._calls._native import made_of, size_of
 from .._calls._same_rows import columns_of, labelled, named_like, numbered
 from .._expression._builders import assigned, column_of, index_of
-from .._expression._index_levels import level_called, level_names, levels_of
+from .._expression._index_levels import as_floats_if_mixed, level_called, level_names, levels_of
 from .._expression._kinds import RowsBase, SeriesBase
-from .._types._categories import as_values
+from .._types._categories import as_values, as_values_unless_alike
 from .._types._integers import has_long_integers, numpy_dtype, with_na
 
 KEY, FOUND = "\x7fkey", "\x7ffound"
@@ -66,7 +66,7 @@ def partitioned_like(rows: Any, other: Any) -> Any:
         return other.repartition(npartitions=1)
     if rows.known_divisions and other.known_divisions and rows._index_type == other._index_type \
             and rows.divisions != other.divisions:
-        with contextlib.suppress(ValueError):  # it reaches beyond them
+        with contextlib.suppress(ValueError, TypeError):  # it reaches beyond them, or they are categories
             return other.repartition(divisions=rows.divisions, force=True)
     return other if other.npartitions == rows.npartitions else None
 
@@ -131,7 +131,8 @@ def lookup_keys(rows: Any, column: Any) -> tuple[Any, Any]:
         return as_values(key) if key.dtype == "category" else key, column
     if level_names(rows) != level_names(column):
         ours = [level_called(rows, level.name) for level in theirs]
-    keys, index = (made_of("row_key_with_missing", levels[0], levels[1:]) for levels in (ours, theirs))
+    pairs = [as_floats_if_mixed(as_values_unless_alike(list(pair))) for pair in zip(ours, theirs, strict=True)]
+    keys, index = (made_of("row_key_with_missing", first, rest) for first, *rest in zip(*pairs, strict=True))
     return keys, with_index(column, index)
 
 

@@ -87,6 +87,9 @@ def example_index(frame):
     dtype = whole_type(_abi.dk_frame_index_dtype(frame))
     if is_plain_number(dtype):
         labels = np.array(EXAMPLES[dtype.kind], dtype)
+    elif isinstance(dtype, pd.CategoricalDtype):
+        first = example(dtype).array
+        labels = pd.Categorical.from_codes([first.codes[0], 1 if len(first.categories) > 1 else -1], dtype=first.dtype)
     else:
         labels = pd.Series(["a", "b"], dtype=dtype) if is_str(dtype) else example(dtype)
     name = _abi.dk_frame_index_name(frame)

@@ -2,6 +2,7 @@
 src/column/types/common_type.c. A conversion takes the columns, and returns those that it leaves alone as the same objects."""
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Callable
 from typing import Any
 
@@ -11,7 +12,7 @@ from ... import _abi
 from ..._computing._collections import compute
 from ..._computing._replay import defers_reading
 from .._expression._builders import assigned, column_of, index_of
-from .._expression._index_levels import with_labels
+from .._expression._index_levels import level_names, levels_of, with_labels, with_new_levels
 from .._support._exact_results import EXACT_IN_FLOAT
 from .._types._integers import INT64_MAX, numpy_dtype
 from ._object_keys import as_objects, have_common_type
@@ -20,21 +21,52 @@ INDEX = object()  # among the names of columns
 Conversion = Callable[[list[Any]], list[Any]]
 
 
+@dataclasses.dataclass(frozen=True)
+class Level:
+    """A level of a MultiIndex, among the names of columns."""
+
+    position: int
+
+
+def index_keys(rows: Any) -> list[Any]:
+    """What stands for the index of `rows` among the names of columns."""
+    count = _abi.dk_frame_index_nlevels(rows._frame)
+    return [INDEX] if count == 1 else [Level(i) for i in range(count)]
+
+
+def is_index(name: Any) -> bool:
+    return name is INDEX or isinstance(name, Level)
+
+
 def is_column(rows: Any, name: Any) -> bool:
     """A series is its only column, by any name."""
-    return name is not INDEX and (rows.ndim == 1 or name in rows._names())
+    return not is_index(name) and (rows.ndim == 1 or name in rows._names())
+
+
+def position_in_levels(rows: Any, name: Any) -> int | None:
+    """Of a level of a MultiIndex; None: it has none of that name."""
+    if isinstance(name, Level):
+        return name.position
+    names = level_names(rows)
+    return names.index(name) if name in names else None
 
 
 def values_called(rows: Any, name: Any) -> Any:
-    """A column, or an index of one level; None: there is none."""
+    """A column, an index of one level, or a level of a MultiIndex; None: there is none."""
     if is_column(rows, name):
         return column_of(rows, name)
-    index = index_of(rows) if _abi.dk_frame_index_nlevels(rows._frame) == 1 else None
-    return index if index is not None and name in (INDEX, index.name) else None
+    if _abi.dk_frame_index_nlevels(rows._frame) == 1:
+        index = index_of(rows)
+        return index if name in (INDEX, index.name) else None
+    position = position_in_levels(rows, name)
+    return None if position is None else levels_of(rows)[position]
 
 
 def with_values(rows: Any, name: Any, values: Any) -> Any:
-    return assigned(rows, {name: values}) if is_column(rows, name) else with_labels(rows, lambda _: values)
+    if is_column(rows, name):
+        return assigned(rows, {name: values})
+    position = position_in_levels(rows, name) if _abi.dk_frame_index_nlevels(rows._frame) > 1 else None
+    return with_labels(rows, lambda _: values) if position is None else with_new_levels(rows, {position: values})
 
 
 def converted(frames: list[Any], names: list[Any], convert: Conversion) -> list[Any]:

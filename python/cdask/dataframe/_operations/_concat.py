@@ -24,6 +24,7 @@ from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._rowwise import by_position, rowwise
 from .._types._categories import as_values_unless_equal
+from .._types._level_categories import with_alike_levels
 from ._common_types import INDEX, Conversion, as_exact_integers, as_objects_if_mixed, converted
 from ._dask_collections import own_rows
 
@@ -138,6 +139,8 @@ def concatenated(lazy: list[Any], side_by_side: bool, join: str, ignore_index: b
     is_join = side_by_side and any(have_other_rows(lazy[0], one) for one in lazy[1:])
     if is_join and (joined := concat_by_partition(lazy, join)) is not None:
         return joined
+    if is_join or not (side_by_side or ignore_index):
+        lazy = with_alike_levels(lazy)
     if not ignore_index and len({one._index_type.kind for one in lazy}) > 1:
         lazy = converted(lazy, [INDEX] * len(lazy), as_exact_integers)
     if is_join and may_share_repeated_index(lazy):

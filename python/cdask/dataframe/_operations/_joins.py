@@ -14,18 +14,37 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._binding._lifetime import Lazy
 from ..._conversion import _labels
-from ..._conversion._dtypes import knows_categories
-from ..._support._pandas_versions import INFERS_CSV_CATEGORIES, STR, holds_strings, is_str
+from ..._conversion._words import MIXED
+from ..._support._pandas_versions import STR, holds_strings
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._same_rows import with_matching_names
 from .._expression._collections import Collection
-from .._expression._index_levels import level_names
-from .._expression._kinds import FrameBase, SeriesBase, new_series
+from .._expression._index_levels import as_floats_if_mixed, level_names
+from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._level_alignment import with_categories_of
-from .._functions._meta import is_near
-from .._types._categories import SHOWING_ROWS, as_values, as_values_unless_equal, dtype_of, is_ordered
-from ._common_types import INDEX, as_exact_integers, as_objects_if_mixed, converted, dtype_like, is_column, is_rounded, mix_signs
+from .._types._categories import (
+    as_values,
+    as_values_unless_alike,
+    as_values_unless_equal,
+    categories_like,
+    has_numeric_categories,
+    is_category,
+    is_ordered,
+)
+from ._common_types import (
+    INDEX,
+    Level,
+    as_exact_integers,
+    as_objects_if_mixed,
+    converted,
+    dtype_like,
+    index_keys,
+    is_column,
+    is_index,
+    is_rounded,
+    mix_signs,
+)
 from ._dask_collections import own_rows
 from ._join_labels import INDICATOR, JoinLabels
 from ._object_keys import as_objects, has_objects, unified
@@ -159,8 +178,8 @@ class Joining(Collection):
         name = "_merge" if indicator is True else indicator or (INDICATOR if labels.filled else None)
         options.left_suffix, options.right_suffix = labels.suffixes
         options.indicator = None if name is None else name.encode()
-        pairs = [pair for pair in zip([INDEX] if left_index else named[0], [INDEX] if right_index else named[1])
-                 if not (is_plain_key(ours, pair[0]) and is_plain_key(other, pair[1]))]
+        matched = zip(index_keys(ours) if left_index else named[0], index_keys(other) if right_index else named[1])
+        pairs = [pair for pair in matched if not (is_plain_key(ours, pair[0]) and is_plain_key(other, pair[1]))]
         for pair in pairs:
             ours, other = with_comparable_keys([ours, other], list(pair), how)
         try:
@@ -309,7 +328,7 @@ def with_levels_as_columns(rows: Any, keys: Sequence[Any], levels: list[Any]) ->
 def is_plain_key(rows: Any, name: Any) -> bool:
     """Whether it is a column of signed integers, floats or strings. It reads no other column: a chain of joins has hundreds."""
     try:
-        return name is not INDEX and Lazy(_abi.dk_col(rows._frame, _labels.encoded(name)))._kinds()[0] in PLAIN_KEYS
+        return not is_index(name) and Lazy(_abi.dk_col(rows._frame, _labels.encoded(name)))._kinds()[0] in PLAIN_KEYS
     except KeyError:
         return False
 
@@ -321,18 +340,10 @@ def with_comparable_keys(sides: list[Any], names: list[Any], how: str) -> list[A
     are_one = are_indexes or are_columns and (names[0] == names[1] or not all(isinstance(name, str) for name in names))
 
     def convert(keys: list[Any]) -> list[Any]:
-        types = [key.dtype for key in keys]
-        if any(map(has_strings, types)) and any(map(has_number_categories, keys)):  # the library would compare 1 as "1"
-            keys = [as_objects(as_values(key) if knows_categories(key.dtype) else key) for key in keys]
-        elif are_columns and (are_one or types.count("category") == 1):
-            keys = as_values_unless_equal(beside_columns(keys), conversion_beside(*types))
-            keys = list(map(as_objects, keys)) if are_numbers_and_string_categories(*(key.dtype for key in keys)) else keys
-        elif types.count("category") == 1 and (INDEX in names or
-                                               any(of.kind in "iuf" for of in types) and not any(map(knows_categories, types))):
-            keys = [conversion_beside(other)(key) if key.dtype == "category" and not (name is INDEX and holds_strings(other))
-                    else key for key, name, other in zip(beside_columns(keys), names, reversed(types))]
-        elif INDEX in names and all(map(knows_categories, types)) and mix_integers_and_floats(*types):
-            keys = list(map(as_values, keys))  # an index has the strings of its categories, and "1" is not "1.0"
+        if any(map(is_category, keys)):
+            keys = comparable_categories(beside_columns(keys), names, are_columns and are_one)
+        if all(isinstance(name, Level) for name in names):
+            keys = as_floats_if_mixed(keys)
         keys = as_exact_integers(keys) if how == "outer" and are_one else keys
         if are_indexes and are_numbers_and_strings(*(key.dtype for key in keys)):
             keys = as_objects_if_mixed(keys)
@@ -350,44 +361,39 @@ def with_common_keys(joined: Any, sides: list[Any], names: list[Any]) -> Any:
     return joined
 
 
-def mix_integers_and_floats(*categoricals: Any) -> bool:
-    return {of.categories.dtype.kind for of in categoricals} in ({"i", "f"}, {"u", "f"})
+def comparable_categories(keys: list[Any], names: list[Any], are_one_column: bool) -> list[Any]:
+    """A pair of keys, of which one at least was categorical. pandas joins categories of numbers with strings as objects, and
+    categories of strings with numbers, although it refuses plain numbers and strings."""
+    if not any(map(is_category, keys)):
+        return keys
+    if any(has_strings(one) and has_numbers(other) for one, other in (keys, keys[::-1])):
+        return [as_objects(as_values(key) if is_category(key) else key) for key in keys]
+    convert = values_beside_strings if any(map(has_strings, keys)) else as_values
+    if are_one_column or not all(map(is_category, keys)) and not any(map(is_index, names)):
+        return as_values_unless_equal(keys, convert)
+    if all(map(is_category, keys)) or all(is_index(name) for key, name in zip(keys, names) if is_category(key)):
+        return as_values_unless_alike(keys, convert)
+    return [convert(key) if is_category(key) else key for key in keys]
 
 
 def are_numbers_and_strings(*types: Any) -> bool:
     return any(of.kind in "iuf" for of in types) and any(map(holds_strings, types))
 
 
-def are_numbers_and_string_categories(*types: Any) -> bool:
-    """pandas joins such columns as objects, although it refuses numbers and plain strings."""
-    return any(of.kind in "iuf" for of in types) and any(
-        knows_categories(of) and of.categories.inferred_type == "string" for of in types)
+def has_numbers(key: Any) -> bool:
+    return key.dtype.kind in "biufmM" or has_numeric_categories(key)
 
 
-def has_number_categories(key: Any) -> bool:
-    """With an older pandas, those of read_csv() stand for its strings. The first rows show unknown ones. They are read only if
-    that is cheap, since nearly all such keys have strings."""
-    if not INFERS_CSV_CATEGORIES or key.dtype != "category":
-        return False
-    source = new_series(_abi.dk_category_source(key._frame))
-    if not knows_categories(key.dtype) and not is_near(source):
-        return False
-    categories = dtype_of(key if knows_categories(key.dtype) else source, SHOWING_ROWS).categories
-    return categories.dtype.kind in "biuf" and len(categories) > 0
-
-
-def has_strings(dtype: Any) -> bool:
-    return bool(dtype.categories.inferred_type == "string") if knows_categories(dtype) else holds_strings(dtype)
+def has_strings(key: Any) -> bool:
+    if not is_category(key):
+        return holds_strings(key.dtype)
+    categories = categories_like(key)
+    return categories.inferred_type == "string" and len(categories) > 0
 
 
 def values_beside_strings(key: Any) -> Any:
-    """Intervals, periods and times of day match by their strings."""
-    return key.astype(STR) if dtype_of(key).categories.inferred_type in ("interval", "period", "time") else as_values(key)
-
-
-def conversion_beside(*dtypes: Any) -> Any:
-    """How a categorical key becomes its values."""
-    return values_beside_strings if any(is_str(one) or isinstance(one, pd.StringDtype) for one in dtypes) else as_values
+    """Categories of other values match strings by how they are written. Only Python compares objects."""
+    return as_values(key) if categories_like(key).inferred_type in ("string", *MIXED) else key.astype(STR)
 
 
 def merge_asof(left: Any, right: Any, on: str | None = None, left_on: str | None = None, right_on: str | None = None,

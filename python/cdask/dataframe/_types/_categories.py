@@ -6,13 +6,15 @@ from typing import Any
 
 import pandas as pd
 
+from ... import _abi
 from ..._computing._replay import defers_reading
 from ..._conversion import _dtypes
-from ..._conversion._dtypes import has_mixed_categories, knows_categories
+from ..._conversion._dtypes import has_mixed_categories, knows_categories, lists_categories
 from ..._conversion._type_info import has_nullable_categories
 from ..._conversion._words import OF_OBJECTS
-from ..._support._pandas_versions import STR, is_str
+from ..._support._pandas_versions import INFERS_CSV_CATEGORIES, STR, holds_strings, is_str
 from .._expression._builders import column_of
+from .._expression._kinds import new_series
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
 
@@ -66,13 +68,41 @@ def with_real_categories(example: Any, rows: Any, only_ordered: bool = False) ->
     return made
 
 
+def is_category(column: Any) -> bool:
+    return isinstance(column.dtype, pd.CategoricalDtype)
+
+
+def categories_like(column: Any) -> pd.Index:
+    """Some values with the type of a column's categories; none if it has no categories. Where no type tells it, the first rows of
+    the file or the function that gave them are computed."""
+    dtype = column.dtype
+    if knows_categories(dtype) or lists_categories(dtype) and not _abi.dk_frame_depth(column._frame, _abi.DK_STEP_ANY_MAP):
+        return dtype.categories  # type: ignore[no-any-return]
+    origin = new_series(_abi.dk_category_origin(column._frame))
+    if is_category(origin):
+        return dtype_of(origin, SHOWING_ROWS).categories
+    of = getattr(origin.dtype, "numpy_dtype", origin.dtype)
+    if of.kind in "biufmM":
+        return pd.Index([0]).astype(of)
+    return pd.Index([""], dtype=STR) if holds_strings(origin.dtype) else dtype_of(column).categories
+
+
 def has_object_categories(column: Any) -> bool:
-    return isinstance(column.dtype, pd.CategoricalDtype) and dtype_of(column).categories.inferred_type in OF_OBJECTS
+    return is_category(column) and categories_like(column).inferred_type in OF_OBJECTS
+
+
+def has_numeric_categories(column: Any) -> bool:
+    """Whether they are numbers, bools or times, which equal no string. With an older pandas, the numbers and bools of read_csv()
+    stand for its strings."""
+    if not is_category(column):
+        return False
+    categories = categories_like(column)
+    return categories.dtype.kind in ("biufmM" if INFERS_CSV_CATEGORIES else "mM") and len(categories) > 0
 
 
 def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as objects."""
-    categories = dtype_of(column).categories
+    categories = categories_like(column)
     if categories.inferred_type in OF_OBJECTS:
         return column.astype(object)
     of = _dtypes.DATES if categories.inferred_type == "date" else categories.dtype
@@ -91,9 +121,27 @@ def as_values_unless_equal(columns: list[Any], convert: Any = as_values) -> list
     """Columns that go into one: pandas keeps categories only if all have the same. The first rows are computed for that. The
     library decides it for known categories (src/column/types/common_type.h)."""
     types = [column.dtype for column in columns]
-    are_categories = [isinstance(dtype, pd.CategoricalDtype) for dtype in types]
-    if not any(map(needs_rows, columns)) or any(map(is_str, types)) and not any(map(has_mixed_categories, types)):
+    are_categories = list(map(is_category, columns))
+    if any(map(is_str, types)):  # the library makes strings of all categories then
+        needs_values = any(map(has_mixed_categories, types)) or any(map(has_numeric_categories, columns))
+    else:
+        needs_values = any(map(needs_rows, columns))
+    if not needs_values:
         return columns
     if all(are_categories) and stay_categories(columns):
         return columns
     return [convert(column) if is_one else column for column, is_one in zip(columns, are_categories)]
+
+
+def as_values_unless_alike(columns: list[Any], convert: Any = as_values) -> list[Any]:
+    """Keys that are matched with each other. The library compares a category as a string that has the type of its value, so
+    categories stay only beside others of that type, or beside strings if they are strings."""
+    if not any(map(is_category, columns)):
+        return columns
+    found = [categories_like(column) for column in columns if is_category(column)]
+    types = {"string" if one.inferred_type == "string" else str(getattr(one.dtype, "numpy_dtype", one.dtype))
+             for one in found if len(one)}
+    types |= {"string" if holds_strings(column.dtype) else "plain" for column in columns if not is_category(column)}
+    if len(types) < 2 and "plain" not in types:
+        return columns
+    return [convert(column) if is_category(column) else column for column in columns]

@@ -22,7 +22,7 @@ from .._operations._bins import offset_of, rule_of
 from .._operations._columns import Common
 from .._operations._places import rows_at
 from .._operations._reductions import numbers_of
-from .._types._categories import dtype_of
+from .._types._categories import categories_like
 
 AGGREGATES = {"sum": "The sum", "mean": "The mean", "min": "The minimum", "max": "The maximum",
               "count": "The number of values", "std": "The standard deviation", "var": "The variance"}
@@ -111,7 +111,7 @@ def step_of(step: Any, is_count: bool) -> int:
 
 def as_numbers(column: Any) -> Any:
     """pandas casts categories and a column of None to floats, which it cannot do with their dummy values."""
-    is_numeric = column.dtype == "category" and dtype_of(column).categories.dtype.kind in "biuf"
+    is_numeric = column.dtype == "category" and categories_like(column).dtype.kind in "biuf"
     return column.astype("float64") if is_numeric or is_placeholder(column) else column
 
 
