@@ -14,6 +14,7 @@ from .._calls._same_rows import side_by_side
 from .._expression._collections import Collection
 from .._functions._numbered import numbers_of
 from ._distinct import checked, kept
+from ._object_keys import sort_key
 from ._ordered import as_ranks
 from ._reductions import is_of_rows, of_rows
 
@@ -85,7 +86,7 @@ class SeriesRanking(Collection):
         Series
         """
         rows: Any = self
-        values = as_ranks(rows) if rows.dtype == "category" else rows
+        values = as_ranks(rows) if rows.dtype == "category" else sort_key(rows, True)
         options = _abi.dk_rank_options(str(method).encode(), str(na_option).encode(), not ascending, bool(pct))
         found = rows._like(_abi.dk_rank(values._frame, options))
         return found.astype("Float64") if is_nullable(rows.dtype) and not IS_PANDAS_2 else found
