@@ -261,7 +261,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
     def _of_numbers(self) -> GroupBy:
         """The same groups, of the columns of numbers and bools only."""
         own = self._own()
-        names = [name for name, dtype in zip(own._names(), own._types()) if dtype.kind in "biufc"]
+        names = [name for name, dtype in zip(own._names(), own._types()) if pd.api.types.is_numeric_dtype(dtype)]
         return self if names == own._names() else self[names]
 
     def _with(self, **options: Any) -> GroupBy:
