@@ -71,6 +71,12 @@ def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> An
     return made
 
 
+def items_like(method: Method, args: tuple, kwargs: dict[str, Any]) -> list[Any]:
+    """Two items such as the lists of a string method have: strings, or tuples if findall() has several groups."""
+    ngroups = re.compile(args[0], kwargs.get("flags", 0)).groups if method.__name__ == "findall" else 0
+    return [(item,) * ngroups if ngroups > 1 else item for item in "ab"]
+
+
 class StringAmongObjects(str):
     """Shows in the example of a result that it has passed through from a column whose other values may be of any type."""
 
@@ -80,7 +86,8 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
     lists of texts."""
     if hasattr(column, "_cut"):
         texts, method, args, kwargs = column._cut
-        found = method(texts._example(), *args, **kwargs).tolist()[0] or ["a", "b"]  # findall() may find nothing
+        found = method(texts._example(), *args, **kwargs).tolist()[0]
+        found = found or items_like(method, args, kwargs)  # findall() may find nothing
     elif column.dtype == object and defers_reading():
         found = ["a", "b"]
     else:
@@ -199,8 +206,13 @@ class Parts(Accessor):
         texts, method, args, kwargs = self._series._cut
         is_cut = "n" in kwargs  # by split() or rsplit()
         part = part_of(texts, method.__name__, args[0], kwargs["n"], kwargs.get("regex"), i) if is_cut else None
-        return dispatch(lambda: list_method(self._series, "get", i) if part is None else part,
-                        lambda: rowwise(Taken("str", "get"), self._series, i, meta=texts._example()))
+
+        def by_pandas() -> Any:
+            items = items_like(method, args, kwargs)
+            meta = texts._example() if isinstance(items[0], str) else pd.Series(items, name=texts.name)
+            return rowwise(Taken("str", "get"), self._series, i, meta=meta)
+
+        return dispatch(lambda: list_method(self._series, "get", i) if part is None else part, by_pandas)
 
     def _of_lists(self, name: str, *args: Any, **kwargs: Any) -> Any:
         texts, method, (pat,), options = self._series._cut
