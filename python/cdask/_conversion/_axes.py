@@ -6,6 +6,7 @@ import base64
 import contextlib
 import functools
 import itertools
+from collections.abc import Callable
 from typing import Any
 
 import numpy as np
@@ -122,6 +123,18 @@ def with_index_properties(thing: Any, frame: Any) -> Any:
         with contextlib.suppress(Exception):  # a ValueError, or pytz's own for a day without midnight
             thing.index.freq = frequency
     return thing
+
+
+def with_frequency_after(made: Any, rows: Any, step: Callable[[Any], Any]) -> Any:
+    """`made`, whose index is `step` of that of `rows`, with the frequency that pandas keeps in this step."""
+    frequency = property_of(rows._frame, FREQUENCY)
+    if frequency is None or not isinstance(empty := pd.Index([], dtype=rows._index_type), (pd.DatetimeIndex, pd.TimedeltaIndex)):
+        return made
+    try:
+        empty.freq = frequency
+        return with_property(made, FREQUENCY, step(empty).freq)
+    except (TypeError, ValueError):  # the library knows spellings that pandas does not
+        return made
 
 
 def index_levels(frame: Any) -> list[Lazy]:

@@ -5,6 +5,7 @@ from typing import Any
 
 import pandas as pd
 
+from ..._conversion import _axes
 from .._expression._collections import Collection
 from .._expression._index_levels import level_position, levels_of
 from .._functions._mapped import divided
@@ -28,6 +29,8 @@ class Timed(Collection):
             return rows.set_index(levels)
         labels = rows.index.to_series()
         made = rows.set_index(getattr(labels.dt, method)(*args).rename(labels.name), sort=False)
+        if method.startswith("tz_"):
+            made = _axes.with_frequency_after(made, rows, lambda index: getattr(index, method)(args[0]))
         if method == "to_period" or not rows.known_divisions:  # a period may be in two partitions then
             return made
         bounds = getattr(pd.Series(rows.divisions).dt, method)(*args)
@@ -148,4 +151,6 @@ class Timed(Collection):
         first, last = rows.index.min().compute(), rows.index.max().compute()
         times = pd.date_range(first, last, freq=freq, name=rows.index.name, unit=first.unit)
         made = at_labels(rows, times, fill_value, method)
-        return made.set_index(made.index.to_series().dt.normalize(), sort=False) if normalize else made
+        if normalize:
+            return made.set_index(made.index.to_series().dt.normalize(), sort=False)
+        return _axes.with_property(made, _axes.FREQUENCY, times.freq)

@@ -11,7 +11,7 @@ from pandas.tseries import offsets
 
 from ... import _abi
 from ..._binding._ignored import warn_of_unused
-from ..._conversion import _carried, _logical
+from ..._conversion import _axes, _carried, _logical
 from .._calls._arguments import refuse
 from .._calls._gaps import checked_totals
 from .._calls._same_rows import beside
@@ -451,10 +451,13 @@ def with_later_labels(rows: Any, periods: int, freq: Any) -> Any:
     has_zone = getattr(rows._index_type, "tz", None) is not None  # where clocks are changed, and a day has not always 24 hours
     is_fixed = isinstance(offset, offsets.Tick) or isinstance(offset, offsets.Day) and not has_zone
     if offset is not None and not is_fixed and rows.index.dtype.kind == "M":
-        return with_labels(rows, functools.partial(rowwise, Moved(periods, offset)))
+        made = with_labels(rows, functools.partial(rowwise, Moved(periods, offset)))
+        is_own = offset == _axes.property_of(rows._frame, _axes.FREQUENCY)
+        return _axes.with_property(made, _axes.FREQUENCY, offset) if is_own else made
     if is_fixed and offset.n <= 0:  # the library knows lengths, which have no sign
         periods, freq = (-periods, -offset) if offset.n else (0, "1ns")
-    return rows._like(_abi.dk_shift_labels(rows._frame, periods, rule_of(freq).encode()))
+    made = rows._like(_abi.dk_shift_labels(rows._frame, periods, rule_of(freq).encode()))
+    return _axes.with_frequency_after(made, rows, lambda index: index.shift(1, offset)) if is_fixed else made
 
 
 def limit_of(limit: int | None) -> int:

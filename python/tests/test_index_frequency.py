@@ -1,0 +1,36 @@
+"""The index keeps its frequency where pandas does."""
+import numpy as np
+import pandas as pd
+import pytest
+
+import cdask.dataframe as dd
+
+INDEXES = {"hours": pd.date_range("2021-03-27 20:00", periods=6, freq="5h", tz="Europe/Rome"),
+           "days": pd.date_range("2021-03-26", periods=6, freq="D"),
+           "local days": pd.date_range("2021-06-26", periods=6, freq="D", tz="Europe/Rome"),
+           "months": pd.date_range("2021-01-01", periods=6, freq="MS"),
+           "durations": pd.timedelta_range("1h", periods=6, freq="2h")}
+STEPS = [*((index, f"shift({periods}, freq={freq!r})") for index in ("days", "months")
+           for periods, freq in [(1, "5h"), (-2, "D")]),
+         ("hours", "shift(1, freq='5h')"), ("local days", "shift(-2, freq='D')"), ("months", "shift(1, freq='MS')"),
+         ("durations", "shift(1, freq='30min')"), ("hours", "v.shift(2, freq='-1h')"),
+         ("hours", "tz_convert('Asia/Tokyo')"), ("hours", "v.tz_convert(None)"), ("hours", "tz_localize(None)"),
+         ("local days", "tz_convert('UTC')"), ("days", "tz_localize('UTC')"), ("days", "v.tz_localize('Europe/Rome')"),
+         ("days", "asfreq('2D')"), ("days", "v.asfreq('2D', method='ffill')")]
+
+
+@pytest.mark.parametrize(("index", "step"), STEPS)
+def test_frequency_after_a_step(index: str, step: str) -> None:
+    """The result has the frequency that pandas gives it, or none."""
+    table = pd.DataFrame({"v": np.arange(6.0)}, INDEXES[index])
+    got = eval(f"rows.{step}", {"rows": dd.from_pandas(table, npartitions=2)}).compute()
+    wanted = eval(f"rows.{step}", {"rows": table})
+    assert list(got.index) == list(wanted.index)
+    assert got.index.freq == wanted.index.freq
+
+
+def test_index_shifts_by_the_frequency_that_it_kept() -> None:
+    """It needs no `freq`, as in pandas."""
+    table = pd.DataFrame({"v": np.arange(6.0)}, INDEXES["days"])
+    got = dd.from_pandas(table, npartitions=2).asfreq("2D").shift(1, freq="2D").index.shift(1)
+    assert list(got.compute()) == list(table.asfreq("2D").shift(1, freq="2D").index.shift(1))
