@@ -21,6 +21,7 @@ PEERS = ("Polars", "DuckDB")
 # How far floats may be from DuckDB's, relatively. Polars rounds each product of decimals to the scale of its factors.
 TOLERANCES = {"cdask": 1e-9, "Polars": 1e-9}
 DECIMAL_TOLERANCES = {"cdask": 1e-9, "Polars": 1e-5}
+ACCELERATED_SCALE_MAX = 3  # at which the cost of building and translating Dask's expression shows
 Turns = dict[str, list[list[dict[str, Any]]]]
 
 
@@ -97,6 +98,7 @@ def measure_tpch(settings: Namespace) -> tuple[dict[str, Any], bool]:
 
 def measure_tpch_accelerated(settings: Namespace) -> tuple[dict[str, Any], bool]:
     """What the row "accelerate" prints: the same queries on Dask's own dataframes, under cdask.accelerate."""
+    settings = Namespace(**{**vars(settings), "scale": min(settings.scale, ACCELERATED_SCALE_MAX)})
     folder = tpch.dataset.generate(DATA / f"tpch-{settings.scale:g}", settings.scale)
     title = f"Queries derived from TPC-H with Dask's imports, scale {settings.scale:g}"
     found, ok = measure_suite("tpch", title, folder, settings, libraries=LIBRARIES | {"cdask": "dask"})
