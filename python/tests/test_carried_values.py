@@ -5,7 +5,7 @@ from decimal import Decimal
 import pandas as pd
 import pyarrow as pa
 import pytest
-from extension_arrays import Length, lengths
+from extension_arrays import Length, LengthDtype, lengths
 
 import cdask.dataframe as dd
 
@@ -30,6 +30,14 @@ def test_equal_objects_of_several_types_tie():
 def test_objects_without_an_order_have_no_ranks():
     with pytest.raises(TypeError, match="not supported between"):
         dd.from_pandas(pd.Series([1, "a", 2]), npartitions=2).rank().compute()
+
+
+def test_numeric_extension_arrays_stay_in_windows_of_groups(monkeypatch):
+    monkeypatch.setattr(LengthDtype, "_is_numeric", True)
+    monkeypatch.setattr(Length, "__float__", lambda self: float(self.size), raising=False)
+    rows = PRICES[["k", "x", "s"]].assign(size=lengths([1, 2, 3, 4]))
+    found = dd.from_pandas(rows, npartitions=2).groupby("k").rolling(2).count(numeric_only=True).compute()
+    pd.testing.assert_frame_equal(found, rows.groupby("k").rolling(2).count(numeric_only=True))
 
 
 def test_arrow_decimals_are_numeric_in_groups():

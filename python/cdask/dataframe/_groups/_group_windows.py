@@ -11,6 +11,7 @@ from pandas.tseries import offsets
 
 from ... import _abi
 from ..._conversion import _labels
+from ..._conversion._extensions import is_extension
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import indexed_by, levels_of
 from .._expression._kinds import new_series
@@ -63,6 +64,8 @@ def natively(rows: SortedGroups, kind: str, window: dict[str, Any], name: str, a
         func, args = plain(args[0]), ()
     columns = dict(zip(_labels.apart(column.name for column in rows.columns), rows.columns))
     if options.get("numeric_only") and not groups._is_series:
+        if any(is_extension(column.dtype) for column in rows.columns):  # pandas knows which of these are numbers
+            return None
         columns = {label: column for label, column in columns.items() if is_number(column)}
     ddof = options.get("ddof", 1)
     if args or set(options) - {"numeric_only", "ddof"} or callable(func) or kind == "ewm":
