@@ -34,3 +34,17 @@ def test_index_shifts_by_the_frequency_that_it_kept() -> None:
     table = pd.DataFrame({"v": np.arange(6.0)}, INDEXES["days"])
     got = dd.from_pandas(table, npartitions=2).asfreq("2D").shift(1, freq="2D").index.shift(1)
     assert list(got.compute()) == list(table.asfreq("2D").shift(1, freq="2D").index.shift(1))
+
+
+@pytest.mark.parametrize("freq, how", [("D", None), ("D", "start"), ("Y", None)])
+def test_asfreq_converts_periods(freq, how):
+    values = pd.Series([1.0, 2, 3], pd.period_range("2020-01", periods=3, freq="M", name="month"))
+    found = dd.from_pandas(values, npartitions=2).asfreq(freq, how=how).compute()
+    pd.testing.assert_series_equal(found, values.asfreq(freq, how=how))
+
+
+def test_resampling_periods_names_the_remedy():
+    values = dd.from_pandas(pd.Series([1.0, 2, 3], pd.period_range("2020-01", periods=3, freq="M")), npartitions=2)
+    with pytest.raises(TypeError, match="to_timestamp"):
+        values.resample("YS").sum()
+    assert values.to_timestamp().resample("YS").sum().compute().tolist() == [6]

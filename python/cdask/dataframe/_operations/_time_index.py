@@ -7,7 +7,7 @@ import pandas as pd
 
 from ..._conversion import _axes
 from .._expression._collections import Collection
-from .._expression._index_levels import level_position, levels_of
+from .._expression._index_levels import level_position, levels_of, with_labels
 from .._functions._mapped import divided
 from ._axes import at_labels
 
@@ -123,7 +123,7 @@ class Timed(Collection):
         """
         return self._with_times("tz_convert", (tz,), axis, level)
 
-    def asfreq(self, freq: Any, method: str | None = None, how: None = None, normalize: bool = False,
+    def asfreq(self, freq: Any, method: str | None = None, how: str | None = None, normalize: bool = False,
                fill_value: Any = None) -> Any:
         """Converts the index to a regular frequency, with missing values in the gaps. The range of the index is computed now.
 
@@ -135,7 +135,8 @@ class Timed(Collection):
             The new frequency, such as "D" or "30min".
         method : {"ffill", "bfill"}, optional
             Fills a new row from the previous or next original row, even if that row is not on the new frequency.
-        how : None
+        how : {"end", "start"}, optional
+            For an index of periods, which keeps its rows: the part of each period that becomes the new one. Default: the end.
         normalize : bool
             Whether to reset the timestamps to midnight.
         fill_value : scalar, optional
@@ -146,6 +147,10 @@ class Timed(Collection):
         Same type as the caller
         """
         rows: Any = self
+        if isinstance(rows._index_type, pd.PeriodDtype):
+            if method is not None:
+                raise NotImplementedError("asfreq(): an index of periods gets no new rows, so it takes no method")
+            return with_labels(rows, lambda labels: labels.dt.asfreq(freq, how or "end"))
         if rows.ndim == 1:
             return rows.to_frame("0").asfreq(freq, method, how, normalize, fill_value)["0"].rename(rows.name)
         first, last = rows.index.min().compute(), rows.index.max().compute()

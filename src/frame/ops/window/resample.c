@@ -427,6 +427,9 @@ static dk_frame resample(struct steps *steps, dk_frame frame, const char *rule,
         return frame;
     if (labels.expression->error)
         return labels;
+    if (type_is_period(dk_frame_column_dtype(labels, 0)))
+        return frame_fail(frame.dk, DK_ETYPE,
+                          "resample needs timestamps, not periods: call to_timestamp() first");
     dk_type type = type_plain(dk_frame_column_dtype(labels, 0));
     if (type_base(type) != DK_TIMESTAMP)
         return no_times(frame.dk, options->on, type);
