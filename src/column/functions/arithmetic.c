@@ -25,7 +25,7 @@ static dk_status checked_kernel(const struct column_function *function,
                                 const struct view *const *inputs, int32_t ninputs, struct vec *out,
                                 dk_error *err)
 {
-    DK_TRY(binary_kernel(function, inputs, ninputs, out, err));
+    DK_TRY((ninputs == 1 ? unary_kernel : binary_kernel)(function, inputs, ninputs, out, err));
     const struct view made = vec_view(out);
     return overflow_check(function, inputs, &made, err);
 }
@@ -33,10 +33,9 @@ static dk_status checked_kernel(const struct column_function *function,
 static dk_status checked_rule(struct function_use *use, dk_error *err)
 {
     dk_type type = use->inputs[0].type;
-    if (!type_is_integer(type) || use->inputs[1].type != type)
-        return error_set(err, DK_ETYPE, "%s needs two integers of the same type",
-                         use->function->name);
-    return binary_rule(use, err);
+    if (!type_is_integer(type) || use->inputs[use->ninputs - 1].type != type)
+        return error_set(err, DK_ETYPE, "%s needs integers of one type", use->function->name);
+    return (use->ninputs == 1 ? unary_rule : binary_rule)(use, err);
 }
 
 #define CHECKED(called, written, number, says)                                                     \
@@ -44,6 +43,12 @@ static dk_status checked_rule(struct function_use *use, dk_error *err)
         .name = called, .symbol = written, .op = number, .help = says, .parameters = "other",      \
         .least = 2, .most = 2, .bound = arithmetic_bound, .rule = checked_rule,                    \
         .kernel = checked_kernel                                                                   \
+    }
+
+#define CHECKED_UNARY(called, number, says)                                                        \
+    {                                                                                              \
+        .name = called, .op = number, .help = says, .least = 1, .most = 1,                         \
+        .nulls = NULLS_OF_OPERANDS, .rule = checked_rule, .kernel = checked_kernel                 \
     }
 
 const struct column_function arithmetic_functions[] = {
@@ -69,6 +74,8 @@ const struct column_function arithmetic_functions[] = {
     CHECKED("checked_sub", "-", OP_SUB, "The difference of integers; an overflow is an error."),
     CHECKED("checked_mul", "*", OP_MUL, "The product of integers; an overflow is an error."),
     CHECKED("checked_pow", "**", OP_POW, "The power of integers; an overflow is an error."),
+    CHECKED_UNARY("checked_neg", OP_NEG, "The negative of an integer; an overflow is an error."),
+    CHECKED_UNARY("checked_abs", OP_ABS, "An integer without its sign; an overflow is an error."),
     {.name = "checked_total",
      .help = "The integer; an error if its float `estimate` shows that it has wrapped around.",
      .parameters = "estimate",
@@ -91,6 +98,7 @@ const struct column_function arithmetic_functions[] = {
      .fails = FAILS_ON_TIMES,
      .is_strict = true,
      .widens = WIDENS_UNSIGNED,
+     .checked = "checked_neg",
      .symbol = "-",
      .op = OP_NEG,
      .nulls = NULLS_OF_OPERANDS,

@@ -137,6 +137,7 @@ const struct column_function number_functions[] = {
      .fails = FAILS_ON_TIMES,
      .is_strict = true,
      .widens = WIDENS_NARROW,
+     .checked = "checked_abs",
      .nulls = NULLS_OF_OPERANDS,
      .op = OP_ABS,
      .help = "The value without its sign.",

@@ -36,11 +36,17 @@ static double approximate(const struct column_function *function, double x, doub
 {
     if (function->id == FUNCTION_WITH_ESTIMATE)
         return y;
-    if (function->id == FUNCTION_NEG)
-        return -y;
+    if (function->most == 1)
+        return function->op == OP_NEG ? -y : fabs(y);
     if (function->op == OP_ADD || function->op == OP_SUB)
         return function->op == OP_ADD ? x + y : x - y;
     return function->op == OP_MUL ? x * y : pow(x, y);
+}
+
+static dk_status refuse_value(double value, dk_type type, dk_error *err)
+{
+    return error_set(err, DK_EOVERFLOW, "%g does not fit %s, and " OVERFLOW_ADVICE, value,
+                     dk_type_name(type));
 }
 
 dk_status overflow_check(const struct column_function *function, const struct view *const *inputs,
@@ -48,6 +54,8 @@ dk_status overflow_check(const struct column_function *function, const struct vi
 {
     const struct view *first = inputs[0], *last = inputs[function->most - 1];
     double x[BLOCK_ROWS], y[BLOCK_ROWS], made[BLOCK_ROWS], tolerance = tolerance_of(results->type);
+    if (results->type == DK_INT64 && function->most == 1 && magnitude_of(first) < tolerance)
+        return DK_OK;
     if (results->type == DK_INT64 && function->bound &&
         function->bound(function->op, magnitude_of(first), magnitude_of(last)) < tolerance)
         return DK_OK;
@@ -56,12 +64,15 @@ dk_status overflow_check(const struct column_function *function, const struct vi
         load_doubles(first, start, n, x);
         load_doubles(last, start, n, y);
         load_doubles(results, start, n, made);
-        for (int64_t i = 0; i < n; i++)
-            if (fabs(approximate(function, x[i], y[i]) - made[i]) > tolerance &&
-                view_is_valid(results, start + i))
-                return error_set(
-                    err, DK_EOVERFLOW, "%g %s %g does not fit %s, and " OVERFLOW_ADVICE, x[i],
-                    function->symbol ? function->symbol : "for", y[i], dk_type_name(results->type));
+        for (int64_t i = 0; i < n; i++) {
+            double estimate = approximate(function, x[i], y[i]);
+            if (!(fabs(estimate - made[i]) > tolerance) || !view_is_valid(results, start + i))
+                continue;
+            if (function->most == 1 || !function->symbol)
+                return refuse_value(estimate, results->type, err);
+            return error_set(err, DK_EOVERFLOW, "%g %s %g does not fit %s, and " OVERFLOW_ADVICE,
+                             x[i], function->symbol, y[i], dk_type_name(results->type));
+        }
     }
     return DK_OK;
 }
@@ -91,8 +102,7 @@ dk_status overflow_total_kernel(const struct column_function *function,
         for (int64_t i = 0; i < n; i++)
             if (fabs(estimates[start + i] - made[i]) > tolerance &&
                 view_is_valid(totals, start + i))
-                return error_set(err, DK_EOVERFLOW, "%g does not fit %s, and " OVERFLOW_ADVICE,
-                                 estimates[start + i], dk_type_name(totals->type));
+                return refuse_value(estimates[start + i], totals->type, err);
     }
     return vec_reset(out, 0) == DK_OK && vec_append_view(out, totals) == DK_OK ? DK_OK
                                                                                : error_nomem(err);

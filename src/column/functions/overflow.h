@@ -15,12 +15,10 @@
 /* Whether the result of `function` is an integer that overflow_check() takes. */
 static inline bool overflow_is_possible(const struct column_function *function, dk_type result)
 {
-    return (function->checked || function->id == FUNCTION_NEG ||
-            function->id == FUNCTION_WITH_ESTIMATE) &&
-           type_is_integer(result);
+    return (function->checked || function->id == FUNCTION_WITH_ESTIMATE) && type_is_integer(result);
 }
 
-/* Checks the integer `results` of +, -, * or **, or of a negation.   Errors: DK_EOVERFLOW. */
+/* Checks the integer `results` of +, -, * or **, or of neg and abs.   Errors: DK_EOVERFLOW. */
 dk_status overflow_check(const struct column_function *function, const struct view *const *inputs,
                          const struct view *results, dk_error *err) DK_NODISCARD;
 

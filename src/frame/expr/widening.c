@@ -17,14 +17,14 @@ static bool is_plain_integer(dk_type type)
 
 /* The operands of a checked function have the type of its result. */
 static dk_status call_checked(dk_context *dk, const struct column_function *function,
-                              const struct col *inputs[2], const struct col **out, dk_error *err)
+                              const struct col **inputs, const struct col **out, dk_error *err)
 {
     dk_type type = (*out)->type;
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < function->most; i++) {
         if (type_plain(inputs[i]->type) != type_plain(type))
             DK_TRY(column_cast(dk, type_plain(type), &inputs[i], err));
     }
-    DK_TRY(column_call(dk, function_find(function->checked), inputs, 2, out, err));
+    DK_TRY(column_call(dk, function_find(function->checked), inputs, function->most, out, err));
     return column_mark(dk, *out, type, out, err);
 }
 
@@ -112,7 +112,7 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
         DK_TRY(column_call(dk, function, met, ninputs, out, err));
         return watch_call(dk, out, err);
     }
-    double bound = function->checked
+    double bound = function->checked && function->bound
                        ? function->bound(function->op, met[0]->bound, met[ninputs - 1]->bound)
                        : 0;
     for (int32_t i = 0; i < ninputs; i++) {
