@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from .._calls._gaps import for_function, places_with_gaps
+from ._checked_method import CheckedMethod
 from ._gather import tell_of_gathering, with_all_rows
 from ._methods import Method
 from ._rowwise import rowwise
@@ -45,6 +47,14 @@ def on_partitions(name: str, rows: Any, *args: Any, **kwargs: Any) -> Any:
     """pandas' method `name`, such as "clip" or "str.cat", whose result for a row depends on no other row."""
     accessor, _, name = name.rpartition(".")
     return rowwise(Method(accessor or None, name), rows, *args, **kwargs)
+
+
+def arithmetic_on_partitions(name: str, rows: Any, *args: Any, backed: frozenset[int] = frozenset(), **kwargs: Any) -> Any:
+    """on_partitions() for a method that can overflow. Integers with gaps get 64 bits, and results are checked if these or the
+    Arrow-backed types `backed` take part."""
+    rows = for_function(rows)
+    places = places_with_gaps(rows, backed)
+    return rowwise(CheckedMethod(name, [places, *[{}] * len(args)]) if places else Method(None, name), rows, *args, **kwargs)
 
 
 def on_all_rows(name: str, rows: Any, *args: Any, **kwargs: Any) -> Any:

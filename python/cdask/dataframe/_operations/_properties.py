@@ -8,13 +8,10 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _axes
-from .._calls._gaps import for_function, places_with_gaps
 from .._calls._native import size_of
 from .._expression._collections import Collection
 from .._expression._kinds import new_collection, new_scalar
-from .._functions._checked_method import CheckedMethod
-from .._functions._dispatch import on_partitions
-from .._functions._rowwise import rowwise
+from .._functions._dispatch import arithmetic_on_partitions
 from ._arrow_stream import pandas_batches
 
 
@@ -166,9 +163,7 @@ class FrameProperties(Collection):
         -------
         Series, or DataFrame if `other` is a dataframe
         """
-        rows, other = for_function(self), other.compute() if isinstance(other, Collection) else other
-        places = places_with_gaps(rows)
-        return rowwise(CheckedMethod("dot", [places, {}]), rows, other) if places else on_partitions("dot", rows, other)
+        return arithmetic_on_partitions("dot", self, other.compute() if isinstance(other, Collection) else other)
 
     __matmul__ = dot
 

@@ -18,13 +18,11 @@ from ..._support import _advice
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
 from ..._support._pandas_versions import holds_strings
 from .._calls._arguments import operand, refuse
-from .._calls._gaps import ARROW_INTEGERS, as_floats, as_numbers, for_function, places_with_gaps
+from .._calls._gaps import ARROW_INTEGERS, as_floats, as_numbers
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, side_by_side
-from .._functions._dispatch import dispatch, on_partitions
+from .._functions._dispatch import arithmetic_on_partitions, dispatch, on_partitions
 from .._functions._gather import gathered
-from .._functions._checked_method import CheckedMethod
-from .._functions._rowwise import rowwise
 from .._support._documents import documented
 from .._support._typed import type_with_na
 from .._types._categories import as_values, is_ordered
@@ -73,11 +71,9 @@ def of_rows(name: str, rows: Any, **options: Any) -> Any:
         rows = with_common_scale(rows)
     moves_columns = name in ("shift", "diff")  # which keep their types
     rows = rows if moves_columns else of_one_type(rows)
-    rows = for_function(rows) if name == "diff" else rows
-    backed = frozenset() if name in ("sum", "prod") else ARROW_INTEGERS  # Arrow's sums and products wrap around
-    places = places_with_gaps(rows, backed) if name in ("sum", "prod", "cumsum", "cumprod", "diff") else []
-    if places:
-        return rowwise(CheckedMethod(name, [places]), rows, axis=1, **options)
+    if name in ("sum", "prod", "cumsum", "cumprod", "diff"):
+        backed = frozenset() if name in ("sum", "prod") else ARROW_INTEGERS  # Arrow's sums and products wrap around
+        return arithmetic_on_partitions(name, rows, backed=backed, axis=1, **options)
     return on_partitions(name, rows, axis=1, **options)
 
 
