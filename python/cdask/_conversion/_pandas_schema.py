@@ -16,11 +16,12 @@ from .. import _abi
 from .._binding._lifetime import column_kinds
 from .._support._pandas_versions import IS_PANDAS_2
 from . import _arrow, _axes, _carried, _dtypes, _labels, _logical, _nested, _retyping
+from ._checked_integers import CheckedType, checked_integers
 from ._date_objects import date_objects
 from ._dtypes import backed_dtype, is_arrow_time, is_date_type, is_dates, whole_type
 from ._extensions import is_extension
 from ._inference import keys_of, type_of_level
-from ._type_info import info, is_masked
+from ._type_info import has_arrow_mark, info, is_masked
 from ._uuids import UUID
 
 IN_TABLES = (_abi.DK_ID_BOOL, _abi.DK_ID_NUMBER, _abi.DK_ID_STRING, _abi.DK_ID_CATEGORY, _abi.DK_ID_TIMESTAMP,
@@ -32,6 +33,8 @@ REPLACED_MAX = 8  # columns that are replaced one by one, which would take quadr
 
 
 def decoded(column: pd.Series, dtype: Any) -> pd.Series:
+    if isinstance(dtype, CheckedType):
+        return _logical.like(column, checked_integers(column.astype(dtype.dtype).array))
     if is_arrow_time(dtype):
         return _logical.like(column, pd.array(_logical.arrow_values(column).cast(dtype.pyarrow_dtype), dtype))
     if _carried.is_carried(dtype):
@@ -176,15 +179,26 @@ def restoring(frame: Any, for_user: bool = False) -> PandasSchema | None:
     return restored_by(frame, lambda kind: for_user and backed_dtype(kind) or (whole_type(kind) if is_restored(kind) else None))
 
 
+def with_checks(convert: PandasSchema | None, frame: Any) -> PandasSchema | None:
+    """`convert`, changed so that the Arrow-backed integers of `frame` do not wrap around in a user's function."""
+    checked = {i: CheckedType(_dtypes.dtype(kind)) for i, kind in enumerate(column_kinds(frame))
+               if has_arrow_mark(kind) and is_masked(kind) and _dtypes.dtype(kind).kind in "iu"}
+    if not checked:
+        return convert
+    return dataclasses.replace(convert, columns=convert.columns | checked) if convert else PandasSchema(checked, {})
+
+
 def receiving(lazy: Any, for_user: bool) -> Any:
     """What converts a partition for a function: this package's own expect plain times."""
     convert = lazy._received
-    return restoring(lazy._frame) if isinstance(convert, PandasSchema) and not for_user else convert
+    if not isinstance(convert, PandasSchema):
+        return convert
+    return with_checks(convert, lazy._frame) if for_user else restoring(lazy._frame)
 
 
 def as_for_user(example: Any, lazy: Any) -> Any:
     """An example of `lazy` with the types that a user's function gets."""
-    restore = restored_by(lazy._frame, backed_dtype) if hasattr(lazy, "partitions") else None
+    restore = with_checks(restored_by(lazy._frame, backed_dtype), lazy._frame) if hasattr(lazy, "partitions") else None
     return restore(example) if restore else example
 
 

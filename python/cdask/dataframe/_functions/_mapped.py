@@ -15,10 +15,11 @@ from ..._binding._ignored import DEFAULT_TRUE, IGNORED, warn_of_unused
 from ..._computing import _replay
 from ..._computing._portable import Portable
 from ..._conversion import _arrow
-from ..._conversion._pandas_schema import as_for_user, plain_labels
+from ..._conversion._pandas_schema import as_for_user, plain_labels, receiving
 from ..._on_dask._dask_protocol import is_dask_collection
 from ...delayed import Delayed, collect, delayed
 from .._calls._from_memory import from_pandas
+from .._calls._gaps import for_function
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
 from .._support._typed import Typed
@@ -205,7 +206,7 @@ class Overlapping(Collection):
         -------
         list of Delayed
         """
-        rows: Any = self
+        rows = for_function(self)
         first, *later = _replay.history(rows._types())
         return [delayed(narrowed)(part, first) if later else delayed(part) for part in rows.partitions]
 
@@ -348,7 +349,7 @@ def overlapping(function: Callable, rows: Any, before: Any, after: Any, build: A
     """The calls that with_neighbours() makes. After its three arguments come the same three of each of the `others`."""
     call = _tasks.Call(function, tuple(map(_tasks.Slot, range(3 + 3 * len(others)))), {}, True)
     if isinstance(function, Overlapped):  # whose function is the user's
-        converts = [one._received for one in (rows, *others) for _ in range(3)]
+        converts = [receiving(one, True) for one in (rows, *others) for _ in range(3)]
         call.received = {i: convert for i, convert in enumerate(converts) if convert}
     widths = ((before, 1), (after, -1))
     given = [neighbours(rows if around is None else around, width, sign) for width, sign in widths]

@@ -27,6 +27,7 @@ from .._support._light_rows import ByFields
 from .._support._typed import Typed
 from .._types._arrow_backed import WithArrowTimes, arrow_times, narrow_arrow_integers, with_marks_of, with_missing_of
 from .._types._categories import with_real_categories
+from ._checked_method import watched
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
 from ._lookups import REPEATED_INDEX, aligned_lookup, lazy_if_index_repeats, lookup_keys, partitioned_like
@@ -52,7 +53,8 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
     if args and isinstance(args[0], ScalarBase) and not any(isinstance(one, (RowsBase, RowBase)) for one in args):
         column = rowwise(function, args[0].to_series(), *args[1:], meta=meta, **kwargs)
         return new_scalar(_abi.dk_first(column._frame))
-    if isinstance(function, np.ufunc):  # pandas has floats for integers with gaps, which do not wrap around
+    is_combine = isinstance(function, Method) and function.__name__ == "combine"  # whose function gets NumPy's integers
+    if isinstance(function, np.ufunc) or is_combine:  # pandas has floats for integers with gaps, which do not wrap around
         args = tuple(map(for_function, args))
     function, args, kwargs = with_exact_integers(function, args, kwargs)
     needs_nulls = tells_objects_from_bools(function, args, kwargs)
@@ -102,6 +104,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
     call.received = received
     call, given = with_whole_column_types(call, rows, given) if needs_nulls else (call, given)
     call = once(call, 1 + len(given)) if calls_user else call
+    call = watched(call, "combine", [rows, *given], 1 + len(given)) if is_combine else call
     call = _tasks.Call(Typed(call, meta, only_missing=calls_user), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made_types = getattr(function, "made_types", None) if correction is None else None
     made = rows._mapped(call, _tasks.register(function), meta, build, given, made_types, behind_object, guess=guess)

@@ -18,6 +18,7 @@ import pandas as pd
 from ... import _abi, _tasks
 from ..._computing import _kept_results, _replay
 from ..._conversion import _arrow, _labels, _logical
+from ..._conversion._pandas_schema import receiving
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._support._typed import nullable
 from ._fitting import Fitted, are_convertible, as_rows, columns_of, fitted, in_order_of, is_numeric, is_unknown, numpy_dtype
@@ -180,7 +181,7 @@ class Mapping:
 
 def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
     """function(partition, *args) for each partition."""
-    call = _tasks.Call(function, (_tasks.Slot(0), *args), {}, True, {0: rows._received} if rows._received else None)
+    call = _tasks.Call(function, (_tasks.Slot(0), *args), {}, True, {0: receiving(rows, True)} if rows._received else None)
     return Mapping(rows, call, _tasks.register(function), wide_types=wide_types_known_to(function))
 
 

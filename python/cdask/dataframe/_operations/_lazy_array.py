@@ -9,10 +9,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _abi
 from ..._computing import _replay
 from ...delayed import Delayed, delayed
-from .._calls._gaps import NARROW, with_gaps_as
+from .._calls._gaps import for_function
 from .._calls._same_rows import is_beside
 from .._expression._kinds import ScalarBase
 from .._functions._methods import Method
@@ -82,7 +81,7 @@ def is_plain(thing: Any) -> bool:
 def rows_of(function: Callable, name: str, operands: tuple) -> Any:
     """Lazy rows with the results of `function` for each partition. None: the operands have different rows or unfit types."""
     def typed(rows: Any) -> Any:
-        return with_gaps_as(rows.to_series() if hasattr(type(rows), "to_series") else rows, NARROW, _abi.DK_INT64)
+        return for_function(rows.to_series() if hasattr(type(rows), "to_series") else rows)
 
     arrays = [one for one in operands if isinstance(one, Array)]
     if not all(one._rows is not None and is_beside(arrays[0]._rows, one._rows) for one in arrays):

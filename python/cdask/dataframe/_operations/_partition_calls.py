@@ -10,11 +10,12 @@ from ..._computing import _replay
 from ..._conversion import _arrow, _carried, _labels, _logical, _values
 from ..._computing._collections import compute
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
-from ..._conversion._pandas_schema import PandasSchema, receiving, restoring
+from ..._conversion._pandas_schema import PandasSchema, receiving, restoring, with_checks
 from ...delayed import collect, delayed
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
+from .._functions._checked_method import watched
 from .._functions._earlier_types import flagging, in_earlier_types, keep_integers
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
@@ -176,7 +177,7 @@ class PartitionCalls(RowsBase):
             names = {None: meta.name} if meta.ndim == 1 else {name: name for name in meta.columns}
             found |= {key: func.wide_types[name] for key, name in names.items() if name in func.wide_types}
         received = {i: receiving(one, for_user) for i, one in enumerate(lazies) if i and one is not None}
-        received[0] = restoring(self._frame, for_user)
+        received[0] = with_checks(restoring(self._frame, True), self._frame) if for_user else restoring(self._frame)
         received = {i: convert for i, convert in received.items() if convert}
         if is_told:
             received[1] = functools.partial(partition_info, self.divisions)
@@ -216,6 +217,8 @@ class PartitionCalls(RowsBase):
             build = _abi.dk_map_partitions  # a function of rows runs only for columns that are used
         widened = narrow_with_gaps(self, *given) if is_users_call else ()
         source, *given = map(for_function, (self, *given)) if widened else (self, *given)
+        if is_users_call and isinstance(call.function, Typed) and build is not _abi.dk_map_rows:  # map() passes Python's integers
+            call.function.call = watched(call.function.call, name.decode(), [source, *given], len(slots))
         flagged = keep_integers(call.function, name, guess, meta) if guess else []
         if is_users_call and type(call.function) is Typed and meta.ndim == 1 and len(meta) and meta.isna().all():
             completing = Completing(call, guess, meta.iloc[:2], functools.partial(with_first_values, meta.iloc[:2]), build)
