@@ -50,3 +50,15 @@ def test_findall_gives_tuples_for_several_groups(pattern, flags):
     found = dd.from_pandas(pd.Series(["x1", "x2x3", "y"]), npartitions=2).str.findall(pattern, flags=flags)
     assert found.str[0].compute().dropna().tolist() == [("x", "1"), ("x", "2")]
     assert found.explode().compute().dropna().tolist() == [("x", "1"), ("x", "2"), ("x", "3")]
+
+
+@pytest.mark.parametrize("name", ["sum", "max", "count"])
+def test_arrow_decimals_are_numeric_in_reductions(name):
+    found = getattr(dd.from_pandas(PRICES, npartitions=2), name)(numeric_only=True).compute()
+    assert found.to_dict() == {label: getattr(PRICES[label], name)() for label in ("k", "x", "price")}
+
+
+def test_windows_select_the_numeric_columns_of_pandas():
+    rows = PRICES.assign(flag=True)
+    found = dd.from_pandas(rows, npartitions=2).rolling(2).sum(numeric_only=True).compute()
+    pd.testing.assert_frame_equal(found, rows.rolling(2).sum(numeric_only=True))

@@ -50,7 +50,12 @@ def numbers_of(rows: Any, numeric_only: bool | None) -> Any:
     """The columns that have numbers, if only those are wanted."""
     if not numeric_only or not hasattr(rows, "columns"):
         return rows
-    return rows[[name for name, of in zip(rows._names(), rows._types()) if of.kind in NUMBERS + "c"]]
+    return rows[[name for name, of in zip(rows._names(), rows._types()) if pd.api.types.is_numeric_dtype(of)]]
+
+
+def window_numbers_of(rows: Any, numeric_only: bool | None) -> Any:
+    """The same for windows, where pandas counts neither bools nor decimals as numbers."""
+    return rows.select_dtypes("number", "timedelta") if numeric_only and hasattr(rows, "columns") else rows
 
 
 def along(rows: Any, axis: Any, numeric_only: bool | None) -> Any:
@@ -145,7 +150,7 @@ def or_of_objects(name: str, method: Callable) -> Callable:
         if any(map(_carried.is_objects, self._types())):
             given = inspect.signature(method).bind(self, *args, **kwargs).arguments
             rows = numbers_of(self, given.get("numeric_only"))
-            is_wanted = not given.get("numeric_only") or any(of.kind == "c" for of in rows._types())
+            is_wanted = any(map(_carried.is_objects, rows._types()))
             options = {key: given[key] for key in ("skipna", "min_count", "ddof", "dropna") if key in given}
             if given.get("axis", 0) in (0, "index") and is_wanted:
                 return of_objects(name, rows, **options)

@@ -21,7 +21,7 @@ from .._functions._whole_groups import on_whole_columns
 from .._groups._group_aggregates import of_windows
 from .._operations._columns import Common
 from .._operations._logical_methods import by_columns
-from .._operations._reductions import numbers_of
+from .._operations._reductions import window_numbers_of
 
 DOC = """Computes `{name}` over the window of each row.
 
@@ -79,7 +79,7 @@ class AllWindows:
         if name == "agg" and isinstance(func, (dict, list, tuple)):
             options.pop("func", None)
             return of_windows(self, func, args[1:], options, getattr(pd.api.typing, type(self).__name__))
-        rows = numbers_of(self._rows, options.pop("numeric_only", False))
+        rows = window_numbers_of(self._rows, options.pop("numeric_only", False))
         others = [] if self._times is None else [self._times]
         if name in ("cov", "corr"):
             other, args = (args[0], args[1:]) if args else (options.pop("other", None), args)

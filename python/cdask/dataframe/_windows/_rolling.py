@@ -21,7 +21,7 @@ from .._groups._group_aggregates import of_windows, plain
 from .._operations._bins import offset_of, rule_of
 from .._operations._columns import Common
 from .._operations._places import rows_at
-from .._operations._reductions import numbers_of
+from .._operations._reductions import window_numbers_of
 from .._types._categories import categories_like
 
 AGGREGATES = {"sum": "The sum", "mean": "The mean", "min": "The minimum", "max": "The maximum",
@@ -117,7 +117,7 @@ def as_numbers(column: Any) -> Any:
 
 def native(name: str) -> Callable:
     def method(self: Rolling, *args: Any, **options: Any) -> Any:
-        rows = numbers_of(self._rows, options.pop("numeric_only", False))
+        rows = window_numbers_of(self._rows, options.pop("numeric_only", False))
         own = self if rows is self._rows else self._of(rows, self._place)
         is_plain = not args and all(value == {"ddof": 1}.get(option) for option, value in options.items())
         if not is_plain or own._options["win_type"] or (own._window.time and own._window.center):
@@ -324,7 +324,8 @@ class Rolling:
         Series or DataFrame
             A pairwise result has one row per input row and column, with the column name as the last index level.
         """
-        return self._of(numbers_of(self._rows, numeric_only))._pair("cov", numbers_of(other, numeric_only), pairwise, ddof)
+        own = self._of(window_numbers_of(self._rows, numeric_only))
+        return own._pair("cov", window_numbers_of(other, numeric_only), pairwise, ddof)
 
     def corr(self, other: Any = None, pairwise: bool | None = None, ddof: int = 1, numeric_only: bool = False) -> Any:
         """Computes the rolling correlation of two columns, or of all pairs of columns.
@@ -348,7 +349,8 @@ class Rolling:
         Series or DataFrame
             A pairwise result has one row per input row and column, with the column name as the last index level.
         """
-        return self._of(numbers_of(self._rows, numeric_only))._pair("corr", numbers_of(other, numeric_only), pairwise, ddof)
+        own = self._of(window_numbers_of(self._rows, numeric_only))
+        return own._pair("corr", window_numbers_of(other, numeric_only), pairwise, ddof)
 
     def _pair(self, name: str, other: Any, pairwise: bool | None, ddof: int) -> Any:
         if self._step > 1:
