@@ -21,7 +21,7 @@ from ..delayed import Delayed
 from ._calls._arguments import label_list, of_all_rows, operand, refuse_lazy
 from ._calls._from_memory import from_dict
 from ._calls._hive_keys import tell_of_strings
-from ._calls._same_rows import side_by_side
+from ._calls._same_rows import is_beside, side_by_side
 from ._expression._kinds import FrameBase, SeriesBase, constructs
 from ._families import FrameFamilies, SeriesFamilies
 from ._formats._orc import OrcWriting
@@ -31,7 +31,7 @@ from ._formats._writing import Writing
 from ._functions._dispatch import on_partitions
 from ._functions._mapped import Overlapping
 from ._functions._meta import example, example_index, example_of_schema, without_words
-from ._functions._numbered import is_for_rows, is_mask, paired_if_index, placed
+from ._functions._numbered import is_for_rows, is_mask, keeping_arrays, paired_if_index, placed
 from ._operations._memory_usage import bytes_per_column
 from ._operations._partition_calls import PartitionCalls
 from ._functions._rowwise import matched, rowwise
@@ -113,8 +113,9 @@ def filtered(rows, mask):
     except ValueError:
         if mask.dtype not in ("bool", "boolean"):
             raise
+        mask = paired_if_index(rows, mask)
         mask = mask if mask.dtype == "bool" else mask.fillna(False).astype("bool")
-    mask = matched(rows, mask, is_mask=True)
+    mask = mask if is_beside(rows, mask) else matched(rows, mask, is_mask=True)
     return rows._like(_abi.dk_filter(rows._frame, mask._frame))
 
 
@@ -295,8 +296,8 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
              SeriesBase, Rows):
     """A lazy column. Its operators, comparisons and reductions work like pandas'."""
 
-    # Which texts it was cut of, and how, if it has lists of their parts.
-    __slots__ = ("_cut",)
+    # Which texts it was cut of, and how, if it has lists of their parts; set if pandas has an array in its place.
+    __slots__ = ("_cut", "_is_array")
     _partition_type, _accessors = pd.Series, {"cat", "dt", "str"}  # what partitions are computed to; attributes with methods
 
     @SeriesBase.name.setter
@@ -304,6 +305,8 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
         self._handle = self.rename(name)._handle
 
     dtypes = SeriesBase.dtype
+    astype, __invert__ = keeping_arrays(Casting.astype), keeping_arrays(Operators.__invert__)
+    __and__, __or__, __xor__ = map(keeping_arrays, (Operators.__and__, Operators.__or__, Operators.__xor__))
 
     @property
     def cat(self):

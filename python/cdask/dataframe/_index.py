@@ -15,7 +15,7 @@ from .._support import _absent
 from ._expression._collections import Collection
 from ._expression._kinds import constructs
 from ._frames import Series
-from ._functions._numbered import paired_if_index
+from ._functions._numbered import as_array, has_index, keeping_arrays, paired_operands
 from ._multi_index import MultiIndex  # pickles of earlier releases look for it here
 from ._operations._datetimes import Datetimes
 from ._operations._lists import Accessor
@@ -66,8 +66,9 @@ def mapped_divisions(divisions: pd.Series, mapper: Any) -> tuple | None:
 
 def comparison(name: str) -> Callable[[Index, Any], Series]:
     def method(self: Index, other: Any, axis: Any = None, level: None = None, fill_value: Any = None) -> Series:
-        own = paired_if_index(other, self) if type(other) is Series else self
-        return getattr(self.to_series() if own is self else own, name)(other, axis, level, fill_value)
+        own, given = paired_operands(self, other) if isinstance(other, Series) else (self, other)
+        made = getattr(self.to_series() if own is self else own, name)(given, axis, level, fill_value)
+        return made if has_index(other) else as_array(made)
     method.__name__, method.__doc__ = name, getattr(Series, name).__doc__
     return method
 
@@ -90,7 +91,8 @@ Index
 
 
 def without_name(field: str) -> property:
-    return property(lambda self: getattr(Datetimes(self._series.rename(None)), field), doc=getattr(Datetimes, field).__doc__)
+    return property(lambda self: as_array(getattr(Datetimes(self._series.rename(None)), field)),
+                    doc=getattr(Datetimes, field).__doc__)
 
 
 class IndexDatetimes(Datetimes):
@@ -107,8 +109,8 @@ class IndexDatetimes(Datetimes):
 class Index(Series):
     """A lazy index. It works like a Series with the same rows, and computes to a pandas.Index.
 
-    Comparisons give a Series of bools, which filters the rows: ``df[df.index > "2015-05"]``. Fields of timestamps are
-    attributes, as in pandas: ``df.index.year``.
+    Comparisons give a Series of bools, which filters the rows: ``df[df.index > "2015-05"]``. Like the index itself, it
+    is paired with other rows by position. Fields of timestamps are attributes, as in pandas: ``df.index.year``.
     """
 
     # Whose labels they are; the bounds of the values after map().
@@ -155,7 +157,7 @@ class Index(Series):
 
     def _of_values(self, made: Any) -> Any:
         is_array = isinstance(made, Series) and (made.dtype == "bool" or _carried.is_objects(made.dtype))
-        return made if is_array else indexes(made)  # where pandas gives an array, as of isin(), it is a column
+        return as_array(made) if is_array else indexes(made)  # where pandas gives an array, as of isin(), it is a column
 
     def to_series(self, index: Any = None, name: str | None = None) -> Series:
         """The index as a Series, indexed by itself.
@@ -434,6 +436,7 @@ class Index(Series):
             return object.__getattribute__(self, name)  # which says why it refuses the values
         raise _absent.missing(self, name, _absent.FRAMES, pd.Index, pd.Series, *TIMES.get(self.dtype.kind, ()))
 
+    duplicated = keeping_arrays(Series.duplicated)
     asfreq = converted("asfreq")
     to_period = converted("to_period")
     to_timestamp = converted("to_timestamp")

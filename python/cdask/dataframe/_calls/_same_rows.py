@@ -9,6 +9,7 @@ from ..._computing._replay import needs_record
 from ..._conversion import _axes, _labels
 from .._expression._builders import column_of, renamed
 from .._expression._collections import Collection
+from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_frame, new_series
 from ._arguments import label_list
 
@@ -29,6 +30,18 @@ def have_other_rows(rows: Any, other: Any) -> bool:
 def share_partitions(rows: Any, other: Any) -> bool:
     """Whether they are different rows that are filtered from the same partitions."""
     return have_other_rows(rows, other) and _abi.dk_frames_share_partitions(rows._frame, other._frame)
+
+
+def is_filtered_from(rows: Any, source: Any) -> bool:
+    """Whether `rows` are those of `source`, after any filters. The library assigns only the columns of such a source."""
+    if is_beside(rows, source):
+        return True
+    frame, column = side_by_side([levels_of(rows)[0]], ["0"]), levels_of(source)[0]
+    try:
+        new_frame(_abi.dk_assign(frame._frame, b"1", column._frame))
+    except ValueError:
+        return False
+    return True
 
 
 def may_be_mapped_from(rows: Any, other: Any) -> bool:

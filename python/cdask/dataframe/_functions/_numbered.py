@@ -1,15 +1,19 @@
 """Rows by their numbers, and arrays that have a value for each row."""
 from __future__ import annotations
 
+import functools
+from collections.abc import Callable
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
+from ... import _abi
+from ..._conversion import _labels
 from .._calls._from_memory import from_pandas
 from .._calls._native import size_of
-from .._calls._same_rows import is_beside, share_partitions
-from .._expression._kinds import MultiIndexBase, SeriesBase
+from .._calls._same_rows import is_filtered_from
+from .._expression._kinds import MultiIndexBase, RowsBase, SeriesBase
 from ._rowwise import rowwise
 
 
@@ -34,6 +38,15 @@ class Placed:
         return pd.Series(values.array[numbers.to_numpy()], numbers.index)
 
 
+class PlacedSeries(Placed):
+    """pandas refuses an array of another length. This one is a series, too, so it still serves rows that its index has."""
+
+    def __call__(self, numbers: pd.Series, values: pd.Series, nrows: int) -> pd.Series:
+        if len(values) != nrows and values.index.is_unique and numbers.index.isin(values.index).all():
+            return values.reindex(numbers.index)
+        return super().__call__(numbers, values, nrows)
+
+
 def is_for_rows(thing: Any) -> bool:
     """Whether it can have a value for each row, without labels."""
     return isinstance(thing, (list, tuple, range, pd.Index, pd.api.extensions.ExtensionArray)) or \
@@ -49,18 +62,57 @@ def placed(rows: Any, values: Any, name: Any = None) -> Any:
 
 def placed_like(rows: Any, column: Any, name: Any = None) -> Any:
     """The same of a lazy column that has rows of its own."""
-    return rowwise(Placed(name), numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
+    place = (PlacedSeries if hasattr(column, "_is_array") else Placed)(name)
+    return rowwise(place, numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
+
+
+def as_array(made: Any) -> Any:
+    """Marks a new series that is an array in pandas, as the comparison of an index is."""
+    if type(made).__name__ == "Series":
+        made._is_array = True
+    return made
+
+
+def is_positional(thing: Any) -> bool:
+    """Whether it is a lazy index or such a series. These have no index in pandas, which pairs them with rows by position."""
+    if isinstance(thing, SeriesBase):
+        return type(thing).__name__ == "Index" or hasattr(thing, "_is_array")
+    return isinstance(thing, MultiIndexBase)
+
+
+def has_index(thing: Any) -> bool:
+    return isinstance(thing, (RowsBase, pd.Series, pd.DataFrame)) and not is_positional(thing)
+
+
+def keeping_arrays(method: Callable) -> Callable:
+    """A method of series that gives an array for an array, unless an operand has an index."""
+    @functools.wraps(method)
+    def called(self: Any, *args: Any, **kwargs: Any) -> Any:
+        made = method(self, *args, **kwargs)
+        return as_array(made) if is_positional(self) and not any(map(has_index, args)) else made
+    return called
 
 
 def paired_if_index(rows: Any, other: Any) -> Any:
-    """A lazy index as a column of `rows`; anything else as it is. An index has no labels of its own, so pandas pairs it with
-    the rows by position. Rows that were filtered from its rows keep the values that they came with."""
-    if not isinstance(other, MultiIndexBase) and not (isinstance(other, SeriesBase) and type(other).__name__ == "Index"):
+    """An object that is_positional() as a column for `rows`; anything else as it is. Rows that were filtered from its rows keep
+    the values that they came with."""
+    if not is_positional(other):
         return other
-    column = other.to_series()
-    if is_beside(rows, column) or share_partitions(rows, column):
-        return column if isinstance(other, MultiIndexBase) else other
+    is_series = type(other).__name__ == "Series"
+    column = other if is_series else other.to_series()
+    if is_filtered_from(rows, column) or is_series and is_filtered_from(column, rows):
+        return column
     return placed_like(rows, column).rename(other.name)
+
+
+def paired_operands(left: Any, right: Any) -> tuple[Any, Any]:
+    """The same for two lazy columns. If one is filtered from the other, equal lengths mean the same rows, so they stay."""
+    if not (is_positional(left) or is_positional(right)) or is_filtered_from(left, right) or is_filtered_from(right, left):
+        return left, right
+    if not is_positional(right):
+        return paired_if_index(right, left), right
+    column = paired_if_index(left, right)
+    return left, column if has_index(left) else right._like(_abi.dk_rename(column._frame, _labels.encoded(right.name)))
 
 
 def is_mask(values: Any) -> bool:

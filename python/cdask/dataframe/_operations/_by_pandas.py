@@ -39,6 +39,7 @@ from .._functions._lookups import (
 from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._null_bools import MapOfBools, has_bools
+from .._functions._numbered import paired_if_index
 from .._functions._rowwise import matched, rowwise
 from .._functions._value_functions import with_function
 from .._support._method_summaries import SUMMARIES
@@ -215,6 +216,9 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         meta = rows._example().str.find(*args, **kwargs)
     is_of_bools = name == "map" and args and is_series(rows) and has_bools(rows)
     called: Any = MapOfBools(None, "map") if is_of_bools else copy.copy(function)
+    if name in ("where", "mask", "clip"):
+        args = tuple(paired_if_index(rows, one) for one in args)
+        kwargs = {key: paired_if_index(rows, one) for key, one in kwargs.items()}
     if name in ("where", "mask"):
         args = tuple(with_matching_positions(rows, one) for one in args)
         kwargs = {key: with_matching_positions(rows, one) for key, one in kwargs.items()}

@@ -14,7 +14,9 @@ import pandas as pd
 
 from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._arguments import NO_ROWS, operand
+from .._expression._kinds import SeriesBase
 from .._functions._dispatch import dispatch
+from .._functions._numbered import paired_operands
 from .._functions._rowwise import rowwise
 from .._support._in_place import become
 from ._ufuncs import native_ufunc
@@ -94,6 +96,8 @@ def stored_in(target: Any, result: Any) -> Any:
 
 def by_numpy(function: np.ufunc, inputs: tuple[Any, ...], options: dict[str, Any]) -> Any:
     lazies = [operand(one) if isinstance(one, (pd.DataFrame, pd.Series)) else one for one in inputs]
+    if len(lazies) == 2 and all(isinstance(one, SeriesBase) for one in lazies):
+        lazies = [*paired_operands(*lazies)]
     if function.nout > 1:
         return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
     return rowwise(function, *lazies, **options)

@@ -28,7 +28,7 @@ from .._functions._dispatch import dispatch
 from .._functions._level_alignment import aligned, with_paired_columns
 from .._functions._checked_method import CheckedMethod, CheckedOperator
 from .._functions._methods import Method
-from .._functions._numbered import paired_if_index, placed
+from .._functions._numbered import paired_operands, placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
 from .._support._mixed import DelayedTable
 from .._types._arrow_backed import is_arrow_binary, is_null_constant, takes_nulls_for_na, with_missing_of, with_wide_integers
@@ -187,9 +187,6 @@ def by_levels(self, other, axis=None, level=None):
         other = operand(other)
     if not isinstance(other, Operators):
         return self, other
-    if isinstance(self, SeriesBase) and isinstance(other, SeriesBase):
-        other = paired_if_index(self, other)
-        self = paired_if_index(other, self)
     return aligned(*with_paired_columns(self, other), level)
 
 
@@ -297,6 +294,8 @@ def or_by_pandas(operation, method):
             self, other = (with_common_dtype(one) if isinstance(one, RowBase) else one for one in (self, other))
         if type(other) in CONSTANTS and not is_comparison:
             return dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
+        if isinstance(self, SeriesBase) and isinstance(other, SeriesBase):
+            self, other = paired_operands(self, other)
         if type(other) is DelayedTable:  # a Series or a Scalar in Dask, as df.sum().sum() is
             if self._is_reduced and not args and not kwargs:
                 return DelayedTable(delayed(operation)(self, other))
