@@ -62,8 +62,7 @@ def placed(rows: Any, values: Any, name: Any = None) -> Any:
 
 def placed_like(rows: Any, column: Any, name: Any = None) -> Any:
     """The same of a lazy column that has rows of its own."""
-    place = (PlacedSeries if hasattr(column, "_is_array") else Placed)(name)
-    return rowwise(place, numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
+    return rowwise(Placed(name), numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
 
 
 def as_array(made: Any) -> Any:
@@ -102,7 +101,8 @@ def paired_if_index(rows: Any, other: Any) -> Any:
     column = other if is_series else other.to_series()
     if is_filtered_from(rows, column) or is_series and is_filtered_from(column, rows):
         return column
-    return placed_like(rows, column).rename(other.name)
+    place = PlacedSeries(None) if is_series else Placed(None)
+    return rowwise(place, numbers_of(rows), column, size_of(rows), meta=column._meta_nonempty).rename(other.name)
 
 
 def paired_operands(left: Any, right: Any) -> tuple[Any, Any]:
