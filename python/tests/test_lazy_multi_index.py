@@ -16,6 +16,7 @@ CALLS = ["len(I)", "I.shape", "I.name", "str(I.dtype)", "tuple(I)", "tuple(I.tol
          "F.reset_index(drop=True).set_index(I)", "F.reset_index(drop=True).set_axis(I)", "F.set_index([I, 'v'], drop=False)",
          "F[(F.v > 0) & ~I.duplicated()]", "df.assign(m=I.isin([(3, 'z')]))", "df[~I.duplicated()]", "df.assign(key=I)",
          "df.assign(b=I.get_level_values('b'))", "F.assign(key=F.sort_values('v', ascending=False).index)",
+         "F[I == I]",
          "df.set_axis(table.set_index(['b', 'v']).index)", "df.set_index(table.set_index(['b', 'v']).index)"]
 
 
@@ -23,6 +24,13 @@ CALLS = ["len(I)", "I.shape", "I.name", "str(I.dtype)", "tuple(I)", "tuple(I.tol
 def test_as_pandas(kind):
     for call in CALLS:
         check(f"(lambda F: (lambda I: {call})(F.index))(df.set_index(['a', 'b']))", TABLES[kind])
+
+
+@pytest.mark.parametrize("call", [
+    "df[I != (3, 'z')]", "F[I > (1, 'x')]", "F[I == F.sort_values('v', ascending=False).index]", "F[I == 3]",
+    "F[I == table.set_index(['a', 'b']).index]", "I.to_series().isin(F[F.v > 3].index)"])
+def test_tuples_are_compared(call):
+    check(f"(lambda F: (lambda I: {call})(F.index))(df.set_index(['a', 'b']))", ROWS)
 
 
 def test_first_and_last_tuples():
@@ -38,3 +46,9 @@ def test_an_index_is_assigned():
     column = lazy.v
     column.index = lazy.set_index(["a", "b"]).index
     pd.testing.assert_series_equal(column.compute(), ROWS.set_index(["a", "b"]).v)
+
+
+def test_loc_of_another_says_what_to_do():
+    lazy = dd.from_pandas(ROWS, npartitions=2).set_index(["a", "b"])
+    with pytest.raises(NotImplementedError, match=r"index\.isin"):
+        lazy.loc[lazy.index]

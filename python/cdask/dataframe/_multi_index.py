@@ -1,7 +1,7 @@
 """MultiIndex: the index of rows that have several levels."""
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
@@ -11,9 +11,10 @@ from .. import _abi
 from .._computing._replay import defers_value
 from .._conversion import _labels
 from .._conversion._pandas_schema import restoring
-from ._calls._same_rows import side_by_side
+from ._calls._same_rows import is_beside, side_by_side
 from ._expression._index_levels import level_position, levels_of
 from ._expression._kinds import MultiIndexBase, constructs, new_collection
+from ._functions._numbered import is_for_rows, paired_if_index, placed
 from ._functions._rowwise import rowwise
 from ._operations._concat import index_objects
 from ._operations._foreign import Foreign
@@ -28,11 +29,30 @@ def is_among(level: pd.Series, tuples: list[Any]) -> pd.Series:
     return pd.Series(level.index.isin(tuples), level.index)
 
 
+def compared_tuples(level: pd.Series, name: str, *others: Any) -> pd.Series:
+    """Without another operand, the index is compared with itself. Only then do missing values equal each other in pandas."""
+    [other] = others or [level.index]
+    return pd.Series(getattr(level.index, name)(other.to_numpy() if isinstance(other, pd.Series) else other), level.index)
+
+
+def comparison(name: str) -> Callable[[MultiIndex, Any], Any]:
+    def method(self: MultiIndex, other: Any) -> Any:
+        level = levels_of(self)[0]
+        if isinstance(other, MultiIndex) and is_beside(level, levels_of(other)[0]):
+            return rowwise(compared_tuples, level, name, meta=pd.Series([True])).values
+        other = placed(level, other) if is_for_rows(other) and not isinstance(other, tuple) else paired_if_index(level, other)
+        return rowwise(compared_tuples, level, name, other, meta=pd.Series([True])).values
+    return method
+
+
 @constructs("multi-index")
 class MultiIndex(MultiIndexBase, Foreign, Operators):
     """The lazy labels of rows that have several levels. It is computed to a pandas.MultiIndex."""
 
     __slots__ = ()
+    __eq__, __ne__ = comparison("__eq__"), comparison("__ne__")  # type: ignore[assignment]
+    __lt__, __le__, __gt__, __ge__ = map(comparison, ("__lt__", "__le__", "__gt__", "__ge__"))
+    __hash__ = object.__hash__
 
     def _finish(self, value: pd.DataFrame) -> pd.MultiIndex:
         restore = restoring(self._frame, for_user=True)

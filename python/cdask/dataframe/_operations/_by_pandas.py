@@ -25,6 +25,7 @@ from .._calls._native import call, signature
 from .._calls._same_rows import have_other_rows, is_matched_by_position, share_partitions
 from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
+from .._expression._kinds import MultiIndexBase
 from .._functions._dispatch import attempt, dispatch
 from .._functions._gather import whole
 from .._functions._lookups import (
@@ -139,8 +140,8 @@ Integers are compared exactly, whatever their types. NaN matches the missing val
 
 
 def computed(values: Any) -> Any:
-    """The result of a delayed object, whose type nothing else tells."""
-    if not isinstance(values, Delayed):
+    """The result of a delayed object, whose type nothing else tells, or of a MultiIndex, which is no column."""
+    if not isinstance(values, (Delayed, MultiIndexBase)):
         return values
     return [] if defers_value(values) else values.compute()
 

@@ -14,7 +14,7 @@ from ..._conversion import _arrow, _carried, _labels, _logical
 from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import is_near, literal, operand
 from .._calls._native import made_of
-from .._expression._kinds import ScalarBase
+from .._expression._kinds import MultiIndexBase, ScalarBase
 from .._functions._gather import gathered
 from .._functions._mapped import divided
 from .._functions._numbered import numbers_of, placed
@@ -68,6 +68,9 @@ def of_several_levels(rows: Any, key: Any) -> Any:
     key = key(rows) if callable(key) and not isinstance(key, _lifetime.Lazy) else key
     if isinstance(key, ScalarBase):
         key = computed(key)
+    if isinstance(key, (MultiIndexBase, pd.MultiIndex)) or isinstance(key, list) and key and isinstance(key[0], tuple):
+        raise NotImplementedError("on a MultiIndex, loc takes no list of tuples and no other MultiIndex: filter the rows with "
+                                  "df[df.index.isin(keys)], or compute() first")
     if isinstance(key, slice) and key.step in (None, 1):
         return between_labels(rows, key)
     is_label = isinstance(key, tuple) or not isinstance(key, (_lifetime.Lazy, slice)) and not pd.api.types.is_list_like(key)
