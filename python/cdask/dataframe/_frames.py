@@ -72,6 +72,7 @@ from ._operations._time_keys import bins_of, is_time_grouper
 from ._operations._transformed import Transformed
 from ._scalars import Scalar
 from ._statistics import FrameStatistics, SeriesStatistics
+from ._support._mixed import DelayedTable
 from ._types._arrow_backed import with_marks_of
 from ._windows._time_series import TimeSeries
 
@@ -715,6 +716,8 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
                 value = value.beside(made.index.to_series())
             if is_dask_array(value):
                 value = column_of(made, value)
+            if type(value) is DelayedTable:  # a Series or a Scalar in Dask, as df.sum().sum() is
+                value = 1.0 if _replay.defers_value(value) else value.compute()  # its value decides the type of the column
             value = own_rows(called_with(made, value, f"column {name!r}") if callable(value) else value)
             if isinstance(value, DataFrame):
                 if are_labels and (names := _axes.names_below(made, name)) and made[name].ndim == 2:

@@ -228,6 +228,21 @@ class Row(RowBase, Foreign, Operators):
         return _axes.columns_of(self._frame, self._names())
 
     @property
+    def ndim(self) -> int:
+        """The number of dimensions, 1."""
+        return 1
+
+    @property
+    def name(self) -> Any:
+        """The name of the Series, or None."""
+        return getattr(self, "_name", None)
+
+    @property
+    def dtype(self) -> Any:
+        """The type of the Series, which the entries have in common. Integers are computed to floats if one is missing."""
+        return first_row(rows_of(self)._meta_nonempty).dtype
+
+    @property
     def divisions(self):
         """The smallest and largest index value, or None if the index values are not ordered."""
         try:
