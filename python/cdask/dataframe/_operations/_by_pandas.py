@@ -25,6 +25,7 @@ from .._calls._native import call, signature
 from .._calls._same_rows import have_other_rows, is_matched_by_position, share_partitions
 from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
+from .._expression._kinds import MultiIndexBase
 from .._functions._dispatch import attempt, dispatch
 from .._functions._gather import whole
 from .._functions._lookups import (
@@ -39,6 +40,7 @@ from .._functions._lookups import (
 from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._null_bools import MapOfBools, has_bools
+from .._functions._numbered import paired_if_index
 from .._functions._rowwise import matched, rowwise
 from .._functions._value_functions import with_function
 from .._support._method_summaries import SUMMARIES
@@ -138,8 +140,8 @@ Integers are compared exactly, whatever their types. NaN matches the missing val
 
 
 def computed(values: Any) -> Any:
-    """The result of a delayed object, whose type nothing else tells."""
-    if not isinstance(values, Delayed):
+    """The result of a delayed object, whose type nothing else tells, or of a MultiIndex, which is no column."""
+    if not isinstance(values, (Delayed, MultiIndexBase)):
         return values
     return [] if defers_value(values) else values.compute()
 
@@ -215,6 +217,9 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         meta = rows._example().str.find(*args, **kwargs)
     is_of_bools = name == "map" and args and is_series(rows) and has_bools(rows)
     called: Any = MapOfBools(None, "map") if is_of_bools else copy.copy(function)
+    if name in ("where", "mask", "clip"):
+        args = tuple(paired_if_index(rows, one) for one in args)
+        kwargs = {key: paired_if_index(rows, one) for key, one in kwargs.items()}
     if name in ("where", "mask"):
         args = tuple(with_matching_positions(rows, one) for one in args)
         kwargs = {key: with_matching_positions(rows, one) for key, one in kwargs.items()}
