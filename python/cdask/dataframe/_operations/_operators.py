@@ -34,6 +34,7 @@ from .._support._mixed import DelayedTable
 from .._types._arrow_backed import is_arrow_binary, is_null_constant, takes_nulls_for_na, with_missing_of, with_wide_integers
 from .._types._categories import is_ordered
 from .._types._integers import numpy_dtype
+from ._column_order import in_order_of_labels
 from ._dask_collections import is_dask_array
 from ._from_array import beside as beside_blocks
 from ._ordered import compared
@@ -148,8 +149,8 @@ def result_of(a, b, frame):
     """`a op b` of its expression: an object as the one with more dimensions."""
     like = b if isinstance(b, Operators) and RANK[type(a).__name__] < RANK[type(b).__name__] else a
     if isinstance(a, RowBase) and isinstance(b, RowBase) and not is_named(a, getattr(b, "_name", None)):
-        return new_row(frame)
-    return like._like(frame)
+        return in_order_of_labels(new_row(frame), a, b)
+    return in_order_of_labels(like._like(frame), a, b)
 
 
 OPERATOR = """Computes ``{operation}`` element-wise.
