@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ..._computing._replay import reads_early
-from ..._conversion import _carried
+from ..._conversion import _axes, _carried
 from ..._conversion._pandas_schema import as_for_user
 from .._calls._gaps import for_function
 from .._expression._collections import Collection
@@ -38,7 +38,7 @@ def applied(rows: Any, func: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
             raise AttributeError(f"{name_of(func)!r} is not a valid function for {type(rows).__name__!r} object")
         return found(*args, **kwargs)
     if hasattr(rows, "columns"):
-        return one_row({name: applied(rows[name], func, args, kwargs) for name in rows._names()})
+        return _axes.with_axis_of(one_row({name: applied(rows[name], func, args, kwargs) for name in rows._names()}), rows)
     return reduced(with_all_rows(func, gathered("agg", rows), *args, **kwargs), "first")
 
 
@@ -57,7 +57,7 @@ def table_of(rows: Any, functions: dict[str, list[Any]], args: tuple, kwargs: di
         found = {name_of(func): applied(rows[name], func, args, kwargs) for func in wanted}
         places[name] = [len(scalars) + list(found).index(label) if label in found else None for label in labels]
         scalars += found.values()
-    return in_table(scalars, places, labels)
+    return _axes.with_axis_of(in_table(scalars, places, labels), rows)
 
 
 def by_own_names(rows: Any, named: dict[str, Any]) -> Any:
