@@ -101,3 +101,10 @@ def test_the_least_integer_has_no_negative(call):
             call(df).compute()
     rows = pd.DataFrame({"x": [-2**63, 1]})
     assert call(dd.from_pandas(rows, npartitions=1)).compute().tolist() == call(rows).tolist()
+
+
+def test_rounding_up_beyond_the_type_is_an_error():
+    assert arrow_backed("int8", [117, None, 3])[1].x.round(-1).compute().dropna().tolist() == [120, 0]
+    for df in arrow_backed("int8", [127, None, 3])[1], dd.from_arrow(pa.table({"x": [2**63 - 1, None]})).fillna(0):
+        with pytest.raises(OverflowError, match="wrapped around"):
+            df.x.round(-1).compute()

@@ -18,7 +18,7 @@ from ... import _abi
 from ..._computing._replay import PLAIN, defers_value
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
-from .._calls._gaps import as_numbers, for_function, has_gaps, typed_like
+from .._calls._gaps import ARROW_INTEGERS, as_numbers, has_gaps, typed_like
 from .._calls._hive_keys import beside_values
 from .._calls._lookup_tables import mapped_by_table
 from .._calls._native import call, signature
@@ -26,7 +26,7 @@ from .._calls._same_rows import have_other_rows, is_matched_by_position, share_p
 from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
 from .._expression._kinds import MultiIndexBase
-from .._functions._dispatch import attempt, dispatch
+from .._functions._dispatch import arithmetic_on_partitions, attempt, dispatch
 from .._functions._gather import whole
 from .._functions._lookups import (
     Lookup,
@@ -170,8 +170,6 @@ def row_method(follows: str, name: str) -> Callable:
             rows = typed_like(rows, (*args, *kwargs.values()), name == "fillna")
         if name == "clip":
             rows = as_numbers(rows)
-        if name == "round" and not accessor and rounds_integers(*args, **kwargs):
-            rows = for_function(rows)  # 255 becomes 260 in pandas, which has floats for integers with gaps
         if name in ("map", "replace") and not accessor and args:
             rows = beside_values(rows, keys_of(args[0]))
         if name == "map" and not accessor and args and rows.ndim == 1:
@@ -194,6 +192,8 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
     """The call on each partition."""
     name = None if function.accessor else function.__name__
     is_declared, is_function = meta is not None, callable([*args, *kwargs.values(), None][0])
+    if name == "round" and meta is None and rounds_integers(*args, **kwargs):  # 255 becomes 260
+        return arithmetic_on_partitions(name, rows, *args, backed=ARROW_INTEGERS, **kwargs)
     if name in ("clip", "replace") and meta is None:
         rows = with_room_for(rows, (args, kwargs))
     if name == "map" and meta is None and keeps_categories(rows, args):
