@@ -132,3 +132,47 @@ def test_a_join_computes_no_earlier_step_to_learn_the_type():
     joined = sums.merge(other, left_on="k", right_on="j")
     assert not CALLS
     assert pairs(joined.compute(scheduler="sync")) == [(2, 5)]
+
+
+def sums(rows, keys):
+    return rows.groupby(keys, observed=True).x.sum()
+
+
+def test_levels_in_another_order_keep_their_types():
+    rows = pd.DataFrame({"k": [2**53, 2**53 + 1], "f": 0.5, "x": [1, 2]})
+    lazy = dd.from_pandas(rows, npartitions=1)
+    found = (sums(lazy, ["k", "f"]) + sums(lazy, ["f", "k"])).compute()
+    pd.testing.assert_series_equal(found, sums(rows, ["k", "f"]) + sums(rows, ["f", "k"]))
+
+
+@pytest.mark.filterwarnings("ignore:pandas gets the Hive key")
+@pytest.mark.parametrize("form", ["plain", "known", "unknown"])
+@pytest.mark.parametrize("name", ["merge", "indexes", "side by side", "levels", "add by levels"])
+def test_padded_hive_keys_match_numbers(name, form, tmp_path):
+    for number in (1, 2):
+        (folder := tmp_path / f"k={number:02}").mkdir()
+        pd.DataFrame({"one": [1], "v": [10.0 * number]}).to_parquet(folder / "a.parquet")
+    rows = pd.DataFrame({"k": [1, 2], "one": 1, "v": [10.0, 20.0]})
+    other, lazy = both("int64", form, "w", tmp_path)
+    call = {**MATCHES, **ALIGNMENTS}[name]
+    assert pairs(call(dd.read_parquet(tmp_path), lazy).compute()) == pairs(call(rows, other))
+
+
+@pytest.mark.parametrize("keys", [[], [np.nan]])
+def test_a_key_without_categories_joins_with_numbers(keys):
+    empty = as_category(pd.DataFrame({"k": pd.Series(keys, dtype="float64"), "v": 1.0}))
+    other = pd.DataFrame({"k": [1, 2], "w": [5, 6]})
+    joined = dd.from_pandas(empty, npartitions=1).merge(other, on="k", how="outer")
+    assert pairs(joined.compute()) == [(-1, 5), (-1, 6), *[(1, -1)] * len(keys)]
+
+
+def test_categories_of_intervals_match_no_categories_of_strings():
+    bins = pd.DataFrame({"k": pd.cut([1, 2], [0, 1, 2]), "v": [1, 2]})
+    other = as_category(pd.DataFrame({"k": ["(0, 1]", "z"], "w": [5, 6]}))
+    joined = dd.from_pandas(bins, npartitions=2).merge(other, on="k", how="left").compute()
+    assert joined.w.isna().all() and sorted(joined.k) == list(bins.k)
+
+
+def test_known_categories_with_other_names_stay_categories(tmp_path):
+    a, b = both("int64", "known", "v", tmp_path)[1], both("int8", "known", "w", tmp_path)[1]
+    assert MATCHES["other names"](a, b).compute().j.dtype == "category"

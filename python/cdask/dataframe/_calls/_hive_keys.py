@@ -11,6 +11,7 @@ from ..._conversion._type_info import is_categorical
 from .._expression._builders import column_of
 from .._expression._index_levels import levels_of
 from .._expression._kinds import SeriesBase
+from .._types._categories import categories_like, is_category
 from ._arguments import operand
 from ._native import made_of
 
@@ -51,8 +52,12 @@ def tell_of_strings(rows: Any, index: pd.Index | None = None, made: Any = None) 
 
 def beside_columns(columns: list[Any]) -> list[Any]:
     """Columns that go into one. Such keys among them are integers if another has numbers."""
-    has_numbers = any(column.dtype.kind in "iuf" for column in columns)
-    return [made_of("key_number", column, []) if has_numbers and is_integer_key(column) else column for column in columns]
+    are_keys = list(map(is_integer_key, columns))
+    others = (categories_like(column) if is_category(column) else column
+              for column, is_key in zip(columns, are_keys, strict=True) if not is_key)
+    if not any(are_keys) or not any(other.dtype.kind in "iuf" for other in others):
+        return columns
+    return [made_of("key_number", column, []) if is_key else column for column, is_key in zip(columns, are_keys, strict=True)]
 
 
 def beside_categories(column: Any, values: Iterable[Any]) -> Any:

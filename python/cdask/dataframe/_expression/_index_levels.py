@@ -72,9 +72,3 @@ def with_new_levels(rows: Any, new: dict[int, Any]) -> Any:
         return rows
     levels = [renamed(new[i], level.name) if i in new else level for i, level in enumerate(levels_of(rows))]
     return indexed_by(rows, levels) if len(levels) > 1 else with_index(rows, levels[0])
-
-
-def as_floats_if_mixed(levels: Any) -> list[Any]:
-    """Levels that are compared as parts of row keys, in which no integer equals a float."""
-    kinds = {level.dtype.kind for level in levels}
-    return [level._cast("float64") for level in levels] if {"f"} < kinds <= {*"iuf"} else list(levels)

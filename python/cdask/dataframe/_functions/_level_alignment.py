@@ -9,6 +9,7 @@ import pandas as pd
 from ... import _abi
 from ..._conversion import _axes, _labels
 from ..._conversion._dtypes import knows_categories
+from .._calls._alike_levels import with_alike_levels
 from .._calls._same_rows import (
     columns_of,
     have_other_rows,
@@ -21,11 +22,11 @@ from .._calls._same_rows import (
     with_matching_names,
 )
 from .._expression._builders import assigned, index_of
-from .._expression._index_levels import level_called, levels_of, with_labels
+from .._expression._index_levels import level_called, level_names, levels_of, with_labels
 from .._expression._kinds import FrameBase, RowsBase, new_series
 from .._support._typed import type_with_na
 from .._types._categories import dtype_of
-from .._types._level_categories import categories_of_levels, with_alike_levels
+from .._types._level_categories import categories_of_levels
 from ._gather import gathered
 from ._lookups import shared_level
 from ._rowwise import by_position
@@ -108,9 +109,10 @@ def aligned(left: Any, right: Any, level: Any = None) -> tuple[Any, Any]:
         return left, right
     if not left._names() or not right._names() or is_beside(left, right):
         return left, right
-    if not (has_categorical_index(left) and has_categorical_index(right)):  # pandas aligns these
-        left, right = with_alike_levels([left, right])
     counts = [_abi.dk_frame_index_nlevels(side._frame) for side in (left, right)]
+    # pandas aligns two categorical indexes, and levels that it must find by their names.
+    if level_names(left) == level_names(right) if max(counts) > 1 else is_plain_index(left) or is_plain_index(right):
+        left, right = with_alike_levels([left, right])
     ours, theirs = numbered(left, "left"), numbered(right, "right")
     if min(counts) == 1 < max(counts):
         both = broadcast(ours, theirs, level) if counts[1] == 1 else broadcast(theirs, ours, level)

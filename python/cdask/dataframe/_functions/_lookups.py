@@ -9,13 +9,14 @@ import pandas as pd
 from ... import _abi
 from ..._conversion._retyping import with_index
 from ..._support._pandas_versions import holds_strings
+from .._calls._alike_levels import alike_levels
 from .._calls._arguments import operand
 from .._calls._native import made_of, size_of
 from .._calls._same_rows import columns_of, labelled, named_like, numbered
 from .._expression._builders import assigned, column_of, index_of
-from .._expression._index_levels import as_floats_if_mixed, level_called, level_names, levels_of
+from .._expression._index_levels import level_called, level_names, levels_of
 from .._expression._kinds import RowsBase, SeriesBase
-from .._types._categories import as_values, as_values_unless_alike
+from .._types._categories import as_values
 from .._types._integers import has_long_integers, numpy_dtype, with_na
 
 KEY, FOUND = "\x7fkey", "\x7ffound"
@@ -131,7 +132,7 @@ def lookup_keys(rows: Any, column: Any) -> tuple[Any, Any]:
         return as_values(key) if key.dtype == "category" else key, column
     if level_names(rows) != level_names(column):
         ours = [level_called(rows, level.name) for level in theirs]
-    pairs = [as_floats_if_mixed(as_values_unless_alike(list(pair))) for pair in zip(ours, theirs, strict=True)]
+    pairs = map(alike_levels, zip(ours, theirs, strict=True))
     keys, index = (made_of("row_key_with_missing", first, rest) for first, *rest in zip(*pairs, strict=True))
     return keys, with_index(column, index)
 

@@ -13,6 +13,7 @@ from ... import _abi
 from ..._conversion import _axes, _labels
 from ..._conversion._retyping import with_index
 from ..._conversion._type_info import is_categorical
+from .._calls._alike_levels import with_alike_levels
 from .._calls._arguments import operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._native import native_concat
@@ -24,7 +25,6 @@ from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._rowwise import by_position, rowwise
 from .._types._categories import as_values_unless_equal
-from .._types._level_categories import with_alike_levels
 from ._common_types import INDEX, Conversion, as_exact_integers, as_objects_if_mixed, converted
 from ._dask_collections import own_rows
 

@@ -14,13 +14,15 @@ from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._binding._lifetime import Lazy
 from ..._conversion import _labels
+from ..._conversion._dtypes import knows_categories
 from ..._conversion._words import MIXED
 from ..._support._pandas_versions import STR, holds_strings
+from .._calls._alike_levels import as_floats_if_mixed
 from .._calls._arguments import label_list, operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
 from .._calls._same_rows import with_matching_names
 from .._expression._collections import Collection
-from .._expression._index_levels import as_floats_if_mixed, level_names
+from .._expression._index_levels import level_names
 from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._level_alignment import with_categories_of
 from .._types._categories import (
@@ -368,8 +370,9 @@ def comparable_categories(keys: list[Any], names: list[Any], are_one_column: boo
         return keys
     if any(has_strings(one) and has_numbers(other) for one, other in (keys, keys[::-1])):
         return [as_objects(as_values(key) if is_category(key) else key) for key in keys]
-    convert = values_beside_strings if any(map(has_strings, keys)) else as_values
-    if are_one_column or not all(map(is_category, keys)) and not any(map(is_index, names)):
+    convert = values_beside_strings if any(holds_strings(key.dtype) for key in keys) else as_values
+    are_unknown = all(map(is_category, keys)) and not all(knows_categories(key.dtype) for key in keys)
+    if are_one_column or not are_unknown and not any(map(is_index, names)):  # the library compares known categories of columns
         return as_values_unless_equal(keys, convert)
     if all(map(is_category, keys)) or all(is_index(name) for key, name in zip(keys, names) if is_category(key)):
         return as_values_unless_alike(keys, convert)
@@ -388,7 +391,7 @@ def has_strings(key: Any) -> bool:
     if not is_category(key):
         return holds_strings(key.dtype)
     categories = categories_like(key)
-    return categories.inferred_type == "string" and len(categories) > 0
+    return categories.inferred_type == "string" if len(categories) else knows_categories(key.dtype)  # none equal no number either
 
 
 def values_beside_strings(key: Any) -> Any:

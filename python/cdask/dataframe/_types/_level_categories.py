@@ -8,9 +8,9 @@ import pandas as pd
 from ... import _abi
 from ..._conversion._dtypes import knows_categories, lists_categories
 from ..._conversion._retyping import with_categories, with_levels, with_levels_like
-from .._expression._index_levels import as_floats_if_mixed, levels_of, with_new_levels
+from .._expression._index_levels import levels_of
 from .._expression._kinds import new_series
-from ._categories import as_values_unless_alike, dtype_of
+from ._categories import dtype_of
 
 
 def categories_of_levels(rows: Any) -> dict[int, pd.CategoricalDtype]:
@@ -40,14 +40,3 @@ def remember(made: Any, keys: list[Any]) -> Any:
     listed = {i: with_listed_categories(key) for i, (level, key) in enumerate(zip(levels, keys))
               if level.name == key.name and all(isinstance(one.dtype, pd.CategoricalDtype) for one in (level, key))}
     return with_levels_like(made, [listed.get(i, level) for i, level in enumerate(levels)]) if listed else made
-
-
-def with_alike_levels(frames: list[Any]) -> list[Any]:
-    """Rows whose indexes are matched or stacked, with levels in types that the library can compare."""
-    if len({_abi.dk_frame_index_nlevels(rows._frame) for rows in frames}) > 1:
-        return frames
-    old = list(map(levels_of, frames))
-    alike = [as_values_unless_alike(list(levels)) for levels in zip(*old, strict=True)]
-    new = zip(*(map(as_floats_if_mixed, alike) if len(alike) > 1 else alike), strict=True)
-    return [with_new_levels(rows, {i: level for i, level in enumerate(made) if level is not own[i]})
-            for rows, own, made in zip(frames, old, new, strict=True)]
