@@ -19,7 +19,7 @@ from .questions import NROWS, PEERS
 
 WORDS = {"unique_groups": "top 10 of nearly unique groups by two integers",
          "first_by_time": "first 10 by time, after a string filter",
-         "first_by_string": "first 10 by a string, after a string filter", "nunique": "`nunique` beside three aggregates",
+         "first_by_string": "first 10 by a string, after a string filter", "nunique": "`nunique` with three aggregates",
          "many_sums": "90 sums over one column", "medians": "median, std of 10,000 groups",
          "left_join": "left join with 10,000 rows"}
 NSITES = 10_000
