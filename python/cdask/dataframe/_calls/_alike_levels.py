@@ -29,7 +29,7 @@ def alike_levels(levels: Sequence[Any]) -> list[Any]:
 def with_alike_levels(frames: list[Any]) -> list[Any]:
     """Rows whose indexes are matched or stacked, level by level."""
     count, *others = {_abi.dk_frame_index_nlevels(rows._frame) for rows in frames}
-    if others:
+    if others or count == 1 and all(_abi.dk_frame_index_type(rows._frame) != _abi.DK_CATEGORY for rows in frames):
         return frames
     old = list(map(levels_of, frames))
     new = zip(*map(alike_levels if count > 1 else alike_indexes, zip(*old, strict=True)), strict=True)

@@ -74,9 +74,12 @@ def as_array(made: Any) -> Any:
 
 def is_positional(thing: Any) -> bool:
     """Whether it is a lazy index or such a series. These have no index in pandas, which pairs them with rows by position."""
-    if isinstance(thing, SeriesBase):
-        return type(thing).__name__ == "Index" or hasattr(thing, "_is_array")
-    return isinstance(thing, MultiIndexBase)
+    if not isinstance(thing, SeriesBase):
+        return isinstance(thing, MultiIndexBase)
+    try:
+        return bool(object.__getattribute__(thing, "_is_array"))  # hasattr() would call the slow __getattr__()
+    except AttributeError:
+        return type(thing).__name__ == "Index"
 
 
 def has_index(thing: Any) -> bool:
