@@ -23,3 +23,8 @@ def test_order_after_an_operator(labels: str) -> None:
         wanted = eval(call, {"df": table, "table": table})
         assert list(got.axes[-1]) == list(wanted.axes[-1]), call
         np.testing.assert_array_equal(got.to_numpy(), wanted.to_numpy(), call)
+
+
+def test_a_comparison_of_dataframes_keeps_the_left_order() -> None:
+    df = dd.from_pandas(pd.DataFrame({"z": [1, 2], "a": [3, 4]}), npartitions=2)
+    assert list((df == df[["a", "z"]]).compute().all().items()) == [("z", True), ("a", True)]

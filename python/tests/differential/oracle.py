@@ -305,7 +305,7 @@ def frame_of(columns, index):
 def binary_frames(op, a, b):
     if op in COMPARISONS and set(a) != set(b):
         raise Unaligned("frames of other columns")
-    names = list(a) if list(a) == list(b) else sorted(set(a) | set(b), key=lambda name: name.encode())
+    names = list(a) if list(a) == list(b) or op in COMPARISONS else sorted(set(a) | set(b), key=lambda name: name.encode())
     if not set(a) & set(b):
         raise Unaligned("no column in common")
     a, b = aligned(a, b)

@@ -401,7 +401,10 @@ def named(function, name):
         self = promoted(self, other, name in COMPARISONS)
         right = beside(self, comparable(self, other) if name in COMPARISONS else other)
         try:
-            return result_of(self, right, function(self._frame, right._frame))
+            frame = function(self._frame, right._frame)
+            # pandas' == refuses columns in another order, so it has no order for them to follow.
+            keeps_order = name in COMPARISONS and isinstance(self, FrameBase) and isinstance(right, FrameBase)
+            return self._like(frame) if keeps_order else result_of(self, right, frame)
         except TypeError:
             if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
                 return compared_by_column(name, self, other)
