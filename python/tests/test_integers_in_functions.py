@@ -108,3 +108,30 @@ def test_rounding_up_beyond_the_type_is_an_error():
     for df in arrow_backed("int8", [127, None, 3])[1], dd.from_arrow(pa.table({"x": [2**63 - 1, None]})).fillna(0):
         with pytest.raises(OverflowError, match="wrapped around"):
             df.x.round(-1).compute()
+
+
+def test_the_least_integer_has_no_quotient_by_minus_one():
+    table = pa.table({"x": [-2**63, None, 7, 5], "by": [2, 3, -1, 1]})
+    backed = dd.from_pandas(table.to_pandas(types_mapper=pd.ArrowDtype), npartitions=2)
+    for df in dd.from_arrow(table).fillna(0), backed.fillna(0):
+        assert (df.x // df.by).compute().tolist() == [-2**62, 0, -7, 5]
+        for divisor in -1, -df.by // 2:
+            with pytest.raises(OverflowError, match="does not fit int64"):
+                (df.x // divisor).compute()
+    df = dd.from_arrow(table).fillna(0)
+    assert (df.x // (df.by - 2)).compute().tolist()[1:] == [0, -3, -5]
+    narrow = arrow_backed("int8", [-128, None, -1])[1].x
+    assert (narrow // narrow).compute().dropna().tolist() == [1, 1]
+    with pytest.raises(OverflowError, match="does not fit int8"):
+        (narrow // (narrow - narrow - narrow // narrow)).compute()
+
+
+def test_reciprocals_of_integers_with_nulls_are_floats():
+    assert np.reciprocal(joined().x).compute().tolist() == [1 / 20_000, 1 / 20_000, 1 / 3, 1]
+
+
+def test_expressions_keep_large_unsigned_integers_with_nulls():
+    df = dd.from_arrow(pa.table({"x": pa.array([2**64 - 1, 3, None], pa.uint64())})).fillna(1)
+    assert df.eval("abs(x) > 5").compute().tolist() == [True, False, False]
+    least = 2  # noqa: F841
+    assert df.query("abs(x) > @least").x.compute().tolist() == [2**64 - 1, 3]

@@ -28,6 +28,32 @@ static dk_status call_checked(dk_context *dk, const struct column_function *func
     return column_mark(dk, *out, type, out, err);
 }
 
+/* Only the least integer, divided by -1, has a quotient that does not fit. A divisor of zero gives
+ * no quotient to compare. */
+static dk_status check_quotient(dk_context *dk, const struct col *const *inputs,
+                                const struct col **quotient, dk_error *err)
+{
+    const struct col *divisor = inputs[1];
+    dk_type type = (*quotient)->type;
+    bool is_constant = divisor->kind == COL_LITERAL && divisor->type == DK_INT64;
+    if (type_is_unsigned(type_plain(type)) ||
+        inputs[0]->bound < ldexp(1, 8 * (int)type_nbytes(type_plain(type)) - 1) ||
+        (is_constant && view_int(&divisor->literal->view, 0) != -1))
+        return DK_OK;
+    dk_frame zero = int_literal(dk, 0);
+    DK_TRY(frame_check(zero, err));
+    const struct col *test[] = {divisor, zero.expression->columns[0]};
+    const struct col *choice[] = {NULL, NULL, test[1]}, *pair[] = {*quotient, NULL};
+    DK_TRY(column_call(dk, function_find("div"), inputs, 2, &choice[0], err));
+    pair[1] = choice[0];
+    if (!is_constant) {
+        DK_TRY(column_call(dk, function_find("ne"), test, 2, &choice[1], err));
+        DK_TRY(column_call(dk, function_find("where"), choice, 3, &pair[1], err));
+    }
+    DK_TRY(column_call(dk, function_find("checked_total"), pair, 2, quotient, err));
+    return column_mark(dk, *quotient, type, quotient, err);
+}
+
 static dk_status watch_call(dk_context *dk, const struct col **call, dk_error *err)
 {
     struct col watched = **call;
@@ -133,6 +159,8 @@ dk_status widening_call(dk_context *dk, const struct column_function *function,
         needs_check = type_is_integer(type_plain(type));
     else if (type != DK_INT64 && type != DK_UINT64)
         needs_check = false;
+    if (needs_check && function->id == FUNCTION_FLOORDIV)
+        return check_quotient(dk, met, out, err);
     return needs_check && function->checked ? call_checked(dk, function, met, out, err)
                                             : watch_call(dk, out, err);
 }

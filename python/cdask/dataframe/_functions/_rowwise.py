@@ -17,7 +17,7 @@ from ..._conversion import _carried
 from ..._conversion._dtypes import backed_dtype
 from ..._conversion._pandas_schema import as_for_user, receiving, restored_by, restoring
 from ...delayed import collect
-from .._calls._gaps import for_function, with_new_gaps
+from .._calls._gaps import as_floats, for_function, with_new_gaps
 from .._calls._same_rows import beside, columns_of, is_beside, is_matched_by_position, labelled, share_partitions, side_by_side
 from .._expression._builders import index_of
 from .._expression._collections import Collection
@@ -55,7 +55,7 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
         return new_scalar(_abi.dk_first(column._frame))
     is_combine = isinstance(function, Method) and function.__name__ == "combine"  # whose function gets NumPy's integers
     if isinstance(function, np.ufunc) or is_combine:  # pandas has floats for integers with gaps, which do not wrap around
-        args = tuple(map(for_function, args))
+        args = tuple(map(as_floats if function is np.reciprocal else for_function, args))  # that of an integer is 0
     function, args, kwargs = with_exact_integers(function, args, kwargs)
     needs_nulls = tells_objects_from_bools(function, args, kwargs)
     lazies: list[Collection] = []

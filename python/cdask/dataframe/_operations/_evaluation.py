@@ -10,7 +10,7 @@ import pandas as pd
 
 from ... import _abi
 from .._calls._arguments import operand
-from .._calls._gaps import ARROW_TOTALS, may_be_widened, places_with_gaps, with_new_gaps
+from .._calls._gaps import ARROW_TOTALS, has_gaps, may_be_widened, places_with_gaps, with_new_gaps
 from .._calls._members import as_series
 from .._calls._native import MOST
 from .._expression._kinds import new_series
@@ -25,6 +25,8 @@ OPTIONS = {"parser": ("pandas",), "engine": (None, "python", "numexpr"), "inplac
 def evaluated(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """rows.query(...) or rows.eval(...); None: pandas has to compute it. Narrow integers that can be missing enter arithmetic as
     int64, because pandas would wrap them around in a partition where none is."""
+    if "engine" not in kwargs and any(kind == _abi.DK_UINT64 and has_gaps(rows, i) for i, kind in enumerate(rows._kinds())):
+        return getattr(rows, name)(*args, **kwargs, engine="python")  # numexpr takes uint64 for int64
     made = by_library(name, rows, args, kwargs)
     expr = args[0] if args else kwargs.get("expr")
     if made is not None or not isinstance(expr, str) or not re.search(r"[-+*]", expr):
