@@ -15,6 +15,7 @@ from ..._conversion._words import OF_OBJECTS
 from ..._support._pandas_versions import INFERS_CSV_CATEGORIES, STR, holds_strings, is_str
 from .._expression._builders import column_of
 from .._expression._kinds import new_series
+from ._integers import numpy_dtype
 
 SHOWING_ROWS = 10_000  # the first row of astype("category") knows only its own category
 
@@ -81,7 +82,7 @@ def categories_like(column: Any) -> pd.Index:
     origin = new_series(_abi.dk_category_origin(column._frame))
     if is_category(origin):
         return dtype_of(origin, SHOWING_ROWS).categories
-    of = getattr(origin.dtype, "numpy_dtype", origin.dtype)
+    of = numpy_dtype(origin.dtype)
     if of.kind in "biufmM":
         return pd.Index([0]).astype(of)
     return pd.Index([""], dtype=STR) if holds_strings(origin.dtype) else dtype_of(column).categories
@@ -139,8 +140,7 @@ def as_values_unless_alike(columns: list[Any], convert: Any = as_values) -> list
     if not any(map(is_category, columns)):
         return columns
     found = [categories_like(column) for column in columns if is_category(column)]
-    types = {"string" if one.inferred_type == "string" else str(getattr(one.dtype, "numpy_dtype", one.dtype))
-             for one in found if len(one)}
+    types = {"string" if one.inferred_type == "string" else str(numpy_dtype(one.dtype)) for one in found if len(one)}
     types |= {"string" if holds_strings(column.dtype) else "plain" for column in columns if not is_category(column)}
     if len(types) < 2 and "plain" not in types:
         return columns
