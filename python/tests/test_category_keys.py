@@ -176,3 +176,11 @@ def test_categories_of_intervals_match_no_categories_of_strings():
 def test_known_categories_with_other_names_stay_categories(tmp_path):
     a, b = both("int64", "known", "v", tmp_path)[1], both("int8", "known", "w", tmp_path)[1]
     assert MATCHES["other names"](a, b).compute().j.dtype == "category"
+
+
+def test_a_join_with_a_level_of_floats_rounds_no_key():
+    long = pd.DataFrame({"k": [2**53, 2**53 + 1], "one": 1, "v": [1, 2]})
+    floats = pd.DataFrame({"k": [0.5], "one": 1, "w": [5]})
+    left, right = (grouped(dd.from_pandas(rows, npartitions=1)) for rows in (long, floats))
+    with pytest.raises(pd.errors.MergeError, match="levels differ"):
+        left.join(right)

@@ -345,7 +345,7 @@ def with_comparable_keys(sides: list[Any], names: list[Any], how: str) -> list[A
         if any(map(is_category, keys)):
             keys = comparable_categories(beside_columns(keys), names, are_columns and are_one)
         if all(isinstance(name, Level) for name in names):
-            keys = as_floats_if_mixed(keys)
+            keys = as_floats_unless_rounded(keys)
         keys = as_exact_integers(keys) if how == "outer" and are_one else keys
         if are_indexes and are_numbers_and_strings(*(key.dtype for key in keys)):
             keys = as_objects_if_mixed(keys)
@@ -361,6 +361,14 @@ def with_common_keys(joined: Any, sides: list[Any], names: list[Any]) -> Any:
         if all(is_column(rows, name) for rows in (joined, *sides)) and mix_signs(keys := [rows[name] for rows in sides]):
             joined = joined if is_rounded(keys[1]).any().compute() else joined.astype({name: dtype_like(keys, "Float64")})
     return joined
+
+
+def as_floats_unless_rounded(levels: list[Any]) -> list[Any]:
+    """Levels of integers and of floats as floats. The result gets these keys, so integers that float64 would round stay, and the
+    library refuses the join. They are computed now for that."""
+    floats = as_floats_if_mixed(levels)
+    integers = (old for old, new in zip(levels, floats, strict=True) if new is not old and old.dtype.kind != "f")
+    return levels if any(is_rounded(level).any().compute() for level in integers) else floats
 
 
 def comparable_categories(keys: list[Any], names: list[Any], are_one_column: bool) -> list[Any]:
