@@ -15,7 +15,6 @@ from typing import Any
 from . import _abi, _context, _tasks, config
 from ._binding import _exceptions, _signals
 from ._computing import _commits, _endings, _kept_results, _replay
-from ._computing._settling import offers_behind, withdraw_local
 from ._conversion import _values
 from ._serializing import _pickled_exceptions
 from ._support import _forked
@@ -58,6 +57,7 @@ class Options:
 
     dsk = wanted = names = None  # of a dict graph: what the user has given, the tasks whose results are wanted, keys by task
     is_streamed = False  # a reader takes the partitions in their order
+    ticket = None  # of a stream, for the results that have shown its types
 
     def __init__(self, scheduler=None, get=None, num_workers=None, optimize_graph=True, fuse=True, concatenate=True, **wishes):
         chosen = chosen_scheduler(_replay.scheduler_of_replay() if scheduler is None else scheduler, get)
@@ -361,7 +361,6 @@ def build(options, function, *arguments):
         _abi.dk_forget(frame)
         return options.error.status
 
-    _replay.keep_results_of_groups()
     with Told():
         perform(options, status_of, *arguments, discard=lambda: _abi.dk_forget(made[0]))
     return made[0]
@@ -419,14 +418,12 @@ def perform(options, function, *arguments, discard=None):
 def journaled(options, expressions, has_futures, frames=()):
     """A block whose tasks keep their results, if the running call may have to restart."""
     if options.is_streamed or not _replay.is_recording():
-        return _kept_results.holding(None if options.is_streamed else False)
+        return _kept_results.holding(options.ticket)
     journal = _replay.journal()
     journal.is_reachable &= not options.foreign_get
     _replay.prepare(False, options.scheduler, lambda checks: _commits.dropped_checks(frames, checks) if frames else ())
     if not _replay.may_repeat_effects():
-        return _kept_results.holding(False)
-    if options.cluster is not None:
-        withdraw_local(offers_behind())
+        return _kept_results.holding(None)
     journal.expressions.append(expressions)
     return _kept_results.holding(journal.next_run(options.cluster, options.is_processes, has_futures, _replay.awaited_guesses()))
 

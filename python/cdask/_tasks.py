@@ -161,7 +161,7 @@ def _for_worker(ticket, task):
     """The ticket with a limit that fits the memory of the task's worker."""
     worker = _dasks_worker()
     budget = worker.memory_manager.memory_limit if worker else _abi.dk_context_memory(_abi.dk_task_context(task)).budget
-    return ticket._replace(limit=_journal.limit_within(budget), leave_if_cancelled=_leave_if_cancelled)
+    return ticket._replace(limit=ticket.limit and _journal.limit_within(budget), leave_if_cancelled=_leave_if_cancelled)
 
 
 def _run_once(call, site, arguments, is_on_worker):

@@ -36,7 +36,6 @@ class Guess:
         self.is_open = False  # `meta` leaves the types to the results, so a correction is no news to the user
         self.look: Callable[[Any], None] | None = None  # computes the first results on a scheduler, while the guess is weak
         self.has_open_index = self.has_open_objects = False
-        self.is_of_groups = False  # and open
         self.check: int | bytes = 0  # the id() of the Call that raises its Misfit, or that call as a plan has it
         self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
         self.feeds_function = False  # as its Step said when it was last built

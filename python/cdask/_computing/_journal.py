@@ -58,10 +58,9 @@ class Journal:
         self.earlier: set[Journal] = set()  # of the failed work on a cluster that this computation takes over
         self.expressions: list[Any] = []  # the id() of a delayed call is its site, and must stay taken
         self.sites: set[Any] = set()  # that had results when it was stopped
-        self.keeps_all = False  # for the next computation, beyond the limit in files
+        self.keeps_all = False  # for the next run, beyond the limit in files
         self.has_warned = False  # of a widening, which may change values downstream even where their types stay
         self.is_early = False  # it has computed partitions only to learn a type
-        self.has_open_types = False  # if so, whether a `meta` before the calls that have read rows leaves types to the results
         self.scheduler: Any = None  # of the computation, for the deferred calls that read rows before it
         self.reuses, self.is_reachable = False, True
 
@@ -100,13 +99,13 @@ class Journal:
         self.sites = {site for found, _ in listings for (site, _), _ in found}
         return self.is_reachable and all(is_complete for _, is_complete in listings)
 
-    def publish(self, is_offered: bool = False) -> None:
-        """Lets the next run claim the results, or if it `is_offered`, the next computation that needs them."""
+    def publish(self) -> None:
+        """Lets the next run claim the results."""
         places: dict[_kept_results.Key, list[_kept_results.Place]] = {}
         for worker, (found, _) in self.listings(False):
             for key, place in found:
                 places.setdefault(key, []).append(place._replace(worker=worker))
         names = [one.name for one in (self, *self.earlier)]
-        _kept_results.learn(names, places, is_offered)
+        _kept_results.learn(names, places)
         for client in self.clients:
-            on_workers(client, _kept_results.learn, names, places, is_offered)
+            on_workers(client, _kept_results.learn, names, places)

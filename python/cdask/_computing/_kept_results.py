@@ -9,9 +9,7 @@ import contextlib
 import contextvars
 import dataclasses
 import fcntl
-import functools
 import itertools
-import mmap
 import os
 import pickle
 import socket
@@ -19,14 +17,13 @@ import tempfile
 import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, Literal, NamedTuple
+from typing import Any, NamedTuple
 
 from .. import config
 from .._serializing import _pickling
 from .._support import _forked, _upcalls
 
 Key = tuple[Any, int]  # the call's site, and a hash of its inputs
-NEXT_RUN = "next"  # of any computation
 
 
 class Ticket(NamedTuple):
@@ -34,7 +31,7 @@ class Ticket(NamedTuple):
 
     journal: str
     run: str
-    limit: int  # of the bytes that a process keeps
+    limit: int  # of the bytes that a process keeps. 0: the run cannot restart, and only claims results
     folder: Path | None  # for forked workers, which end with the run
     awaited: frozenset[bytes]  # guesses that are likely wrong. Until a result confirms each, what exceeds the limit goes to files
     leave_if_cancelled: Callable[[], None] | None = None  # on a cluster: raises if the scheduler has given up the running task
@@ -66,14 +63,6 @@ class Store:
     is_complete: bool = True
     confirmed: set[bytes] = dataclasses.field(default_factory=set)  # guesses
     overflow: tempfile.TemporaryDirectory[str] | None = None
-    taken: mmap.mmap | None = None  # a byte for each offered entry, in memory that forked workers share
-
-    def take(self, entry: int) -> bool:
-        """Returns whether no other process has taken this offered entry."""
-        if self.taken is None or entry >= len(self.taken):
-            return True
-        was_taken, self.taken[entry] = self.taken[entry], 1
-        return not was_taken
 
     def give_up(self) -> None:
         """What a restart has been promised stays."""
@@ -92,15 +81,13 @@ class Store:
         write(Path(folder.name), entry)
 
 
-# None: the computation cannot restart, but may claim what is offered. False: it has nothing to do with kept results.
-ticket: contextvars.ContextVar[Ticket | Literal[False] | None] = contextvars.ContextVar("ticket", default=None)
-offered: dict[str, Store] = {}  # those whose places any computation may claim
+ticket: contextvars.ContextVar[Ticket | None] = contextvars.ContextVar("ticket", default=None)
 _stores: dict[str, Store] = {}
 _lock = _forked.guarded(threading.RLock())
 
 
 @contextlib.contextmanager
-def holding(held: Ticket | Literal[False] | None) -> Iterator[None]:
+def holding(held: Ticket | None) -> Iterator[None]:
     token = ticket.set(held)
     try:
         yield
@@ -117,7 +104,7 @@ def key_of(site: Any, inputs: Any) -> Key:
 
 
 def is_active() -> bool:
-    return bool(offered if (held := ticket.get()) is None else held)
+    return ticket.get() is not None
 
 
 def confirm(guess: bytes) -> None:
@@ -132,12 +119,12 @@ def store_of(journal: str) -> Store:
 def once(site: Any, inputs: Any, call: Callable[[], Any], size_of: Callable[[Any], int],
          copied: Callable[[Any], Any] = lambda result: result) -> Any:
     """call(), unless an earlier run has its result. size_of(result) counts against the limit."""
-    held = ticket.get()
-    with holding(False):  # what the call submits or computes is its own
-        if held and (found := claimed(store_of(held.journal), held.run, site, inputs)):
+    if (held := ticket.get()) is None:
+        return call()
+    with holding(None):  # what the call submits or computes is its own
+        if found := claimed(store_of(held.journal), held.run, site, inputs):
             return copied(found[0])
-        call = functools.partial(offered_or_called, site, inputs, call)
-        if not held:
+        if not held.limit:
             return call()
         if held.folder:
             return kept_in_file(held, held.folder, site, inputs, call)
@@ -153,15 +140,6 @@ def once(site: Any, inputs: Any, call: Callable[[], Any], size_of: Callable[[Any
         finally:
             with _lock:
                 store.running -= 1
-
-
-def offered_or_called(site: Any, inputs: Any, call: Callable[[], Any]) -> Any:
-    """A claim frees the offered result, so it counts as a call: a run must not stop before it has kept the result."""
-    for source in list(offered.values()):
-        with contextlib.suppress(OSError, ValueError):  # the result is on a cluster for which this process has no open client
-            if found := claimed(source, NEXT_RUN, site, inputs):
-                return found[0]
-    return call()
 
 
 def begin_call(held: Ticket) -> Store:
@@ -196,26 +174,20 @@ def write(folder: Path, entry: Entry) -> int:
 
 
 def claim(place: Place, run: str, inputs: Any) -> list[Any]:
-    """A list of the result, which is empty if that is taken or belongs to other inputs. One that was offered is freed."""
+    """A list of the result, which is empty if that is taken or belongs to other inputs."""
     if isinstance(place.entry, Path):
         with contextlib.suppress(FileExistsError, FileNotFoundError):
             entry = _pickling.unpickled(place.entry.read_bytes())
             if entry.inputs == inputs:
                 place.entry.with_suffix(f".{run}").touch(exist_ok=False)
-                if run == NEXT_RUN:
-                    place.entry.unlink(missing_ok=True)
                 return [entry.result]
         return []
-    store = _stores.get(place.journal, Store())
-    for entry in (entries := store.entries)[place.entry:place.entry + 1]:
-        if entry.runs.isdisjoint((run, NEXT_RUN)) and entry.inputs == inputs:
+    for entry in _stores.get(place.journal, Store()).entries[place.entry:place.entry + 1]:
+        if run not in entry.runs and entry.inputs == inputs:
             with _lock:
                 if run not in entry.runs:
                     entry.runs.add(run)
-                    if run != NEXT_RUN:
-                        return [entry.result]
-                    entries[place.entry] = Entry(None, None, None, entry.runs)
-                    return [entry.result] if store.take(place.entry) else []
+                    return [entry.result]
     return []
 
 
@@ -269,22 +241,11 @@ def listed(journal: str, stopped: list[str] | None, folder: Path | None = None) 
             store.is_complete and not (folder and (folder / "incomplete").exists()))
 
 
-def learn(journals: list[str], places: dict[Key, list[Place]], is_offered: bool) -> None:
+def learn(journals: list[str], places: dict[Key, list[Place]]) -> None:
     """A scheduler may keep a task of a failed graph, with its ticket, for a new one. So earlier journals learn them, too."""
     for journal in journals:
         store_of(journal).places = places
-    if is_offered:
-        store = offered[journals[0]] = _stores[journals[0]]
-        store.taken = mmap.mmap(-1, len(store.entries)) if store.entries else None
-
-
-def withdraw(journal: str) -> bool:
-    """Ends an offer. Returns whether any of its results were still waiting."""
-    store = offered.pop(journal, Store())
-    return any(place.entry.exists() if isinstance(place.entry, Path) else store.take(place.entry)
-               for places in store.places.values() for place in places)
 
 
 def forget(journal: str) -> None:
     _stores.pop(journal, None)
-    offered.pop(journal, None)

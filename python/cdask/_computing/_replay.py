@@ -46,7 +46,6 @@ from ._settling import (
     defers_reading,
     defers_value,
     end_deferrals,
-    keep_results_of_groups,
     may_repeat_effects,
     prepare,
     reads_early,
@@ -56,7 +55,6 @@ from ._settling import (
     weak_guesses,
 )
 from ._steps import (
-    EARLY,
     REPEATS,
     Recorder,
     Step,
@@ -79,11 +77,12 @@ from ._steps import (
     steps_before,
     steps_before_functions,
     steps_up_to,
+    warn_of_early_rows,
 )
 
 __all__ = ["HELPERS", "HOLDERS", "PLAIN", "Guess", "Misfit", "Probe", "Step", "awaited_guesses", "commits", "defers_reading",
            "defers_value", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
-           "is_replaying", "journal", "keep_results_of_groups", "may_repeat_effects", "needs_record", "new_guess", "new_site",
+           "is_replaying", "journal", "may_repeat_effects", "needs_record", "new_guess", "new_site",
            "note", "notes_behind", "observers", "origin_of", "outside_calls", "pin_arguments", "prepare", "reads_early",
            "recorded", "require_real_types", "resumed", "scheduler_of_replay", "settled", "snapshot", "state_of", "steps_up_to",
            "traced_copy", "weak_guesses", "with_real_types"]
@@ -159,14 +158,14 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
             if not step.is_repeatable:
                 prepare(settles=True)
             is_built, _running.has_computed, nruns = True, False, len(_running.journal.runs) if _running.journal else 0
-            if nruns and journal().is_early and recorder.limits_rows:
-                advise(EARLY)
+            if recorder.limits_rows:
+                warn_of_early_rows()
             made = call(*args, **kwargs)
             is_lazy = len(outputs_in(made)) == (len(made) or 1 if type(made) in (list, tuple) else 1)
             if made is not None and not (recorder.has_outputs and step.is_repeatable and is_lazy):
                 require_real_types()  # no replay can correct a value
-                if nruns and journal().is_early and len(journal().runs) == nruns:  # only replays have read rows
-                    step.hand_on(journal(), steps_before(step))
+                if nruns and len(journal().runs) == nruns:  # the call itself has read no rows
+                    warn_of_early_rows()
             return step.finish(made)
         except Unprepared as need:
             unsettled, scheduler = need.steps, need.scheduler

@@ -5,16 +5,12 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._binding._warnings import advise
-from . import _kept_results
 from ._guessing import Guess, Probe, decide
-from ._journal import Journal
 from ._origins import has_effects, origin_of
 from ._steps import (
-    EARLY,
     REPEATS,
     Step,
     _running,
-    follows_open_types,
     guesses_before,
     is_recording,
     journal,
@@ -78,12 +74,6 @@ def open_before_calls(last: Step, dropped: Callable) -> list[Step]:
     return [step for check, step in steps.items() if check not in unused]
 
 
-def keep_results_of_groups() -> None:
-    """For a call that reads all rows to build its result. It hands on all results of a function of groups."""
-    if is_recording() and any(guess.is_of_groups for guess in guesses_before(_running.call)):
-        journal().keeps_all = True
-
-
 def reads_early(has_function: bool = False) -> bool:
     """For a call that computes rows only to learn a type, where Dask computes none. Returns whether users' functions make these
     rows. The further runs of the call then get their results. `has_function`: the call itself has mapped one."""
@@ -125,24 +115,6 @@ def require_real_types(scheduler: Any = None) -> None:
             raise Unprepared(scheduler)
 
 
-def hand_on_early_rows() -> None:
-    """For a call whose result is lazy, but is no object of this package."""
-    if is_recording() and journal().is_early:
-        _running.call.hand_on(journal(), steps_before(_running.call))
-
-
-def offers_behind() -> list[Journal]:
-    """The journals whose results wait for a computation of the running call's inputs."""
-    steps = steps_before(_running.call) if _kept_results.offered and is_recording() else ()
-    return [one for step in steps for one in step.journals if one.name in _kept_results.offered]
-
-
-def withdraw_local(offers: list[Journal]) -> None:
-    """For tasks that leave this process, and so cannot reach its results. A later computation would find them outdated."""
-    if [one for one in offers if not one.clients and _kept_results.withdraw(one.name)]:
-        advise(EARLY)
-
-
 def scheduler_of_replay() -> Any:
     return journal().scheduler if _running.is_replaying else None
 
@@ -152,8 +124,6 @@ def prepare(settles: bool = False, scheduler: Any = None, dropped: Callable = la
     first results have to confirm weak guesses."""
     require_real_types(scheduler)
     step = _running.call
-    if is_recording() and journal().is_early:
-        journal().has_open_types |= follows_open_types(step)
     if is_recording() and not _running.is_replaying and not step.is_settled:
         if notice_changes(step):
             raise Unprepared(scheduler)
@@ -171,9 +141,9 @@ def prepare(settles: bool = False, scheduler: Any = None, dropped: Callable = la
 
 
 def settle(steps: Sequence[Step], scheduler: Any) -> None:
-    """Looks at the first results of the weak guesses of these steps. The next computation gets these results."""
+    """Looks at the first results of the weak guesses of these steps. The further runs of the running call get these results."""
     own = journal()
-    own.reuses = own.keeps_all = True
+    own.reuses = own.keeps_all = own.is_early = True
     for step in steps:
         earlier, step.history = step.history, {} if step.selects_by_type else step.history  # the first real types count
         refresh(step)
@@ -182,10 +152,6 @@ def settle(steps: Sequence[Step], scheduler: Any) -> None:
             if guess.look:
                 guess.look(scheduler)
                 guess.look = None
-    if own.runs:
-        if not own.stop():
-            advise(f"the types of a function's results were needed early: pass an example of the result as meta. {REPEATS}")
-        own.publish(is_offered=True)
-        for step in steps_up_to(*steps):
-            step.journals += [own] if step.guesses else []
-    _running.journal = None
+    own.keeps_all = False
+    if own.runs and not own.stop():
+        advise(f"the types of a function's results were needed early: pass an example of the result as meta. {REPEATS}")

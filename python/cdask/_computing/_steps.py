@@ -38,8 +38,8 @@ from ._origins import (
 )
 
 REPEATS = "The results so far could not all be kept, so functions are now called twice for some partitions"
-EARLY = ("a type was needed before the computation, so a function has run on real rows and will get them again. Pass meta= to "
-         "each function, or call persist() on the result of the first")
+EARLY = ("a type was needed before the computation, so a function has run on real rows and will get them again. Pass each "
+         "function an example of its result as meta=, with exact types and its index, or call persist() on that result")
 WIDENED = ("a type was widened after a later function had got some partitions. It keeps its results for the earlier type, and is "
            "called again only where the values of its input change: give the operation before it a meta= that holds all results")
 
@@ -79,7 +79,7 @@ class Step:
         self.history: dict[Any, list[Any]] = {}  # what each of its runs has left for later ones
         self.pinned: dict[Any, Any] = {}  # see as_when_built()
         self.watched: list[Callable[[], bool]] = []  # whether something that the expression has a copy of has changed
-        self.journals: list[Journal] = []  # of its futures, or with results that wait for the next computation
+        self.journals: list[Journal] = []  # of its futures
         self.is_settled = False  # whether it is too late for a look at the guesses behind it
         self.feeds_function = False  # a user's function came after it in a computation that has restarted
         self.notes: list[str] = []  # for explain()
@@ -108,17 +108,6 @@ class Step:
     def is_provisional(self) -> bool:
         return self.is_deferred or any(one.origin and one.origin.is_provisional for one in self.inputs)
 
-    def hand_on(self, own: Journal | None, keepers: list[Step]) -> None:
-        """For a call that may have read rows which a later computation needs again."""
-        if not own or not own.runs:
-            return
-        if own.has_open_types if own.is_early else follows_open_types(self):
-            for step in keepers:
-                step.journals.append(own)
-            own.publish(is_offered=True)
-        elif own.is_early:  # what the functions read may change until then
-            advise(EARLY)
-
     def kept(self, copies: bool, inputs: dict[int, Input], thing: Any) -> Any:
         if is_lazy(thing) or id(thing) in _origins:
             if id(thing) not in inputs:
@@ -145,8 +134,8 @@ class Step:
         handles = [handle_of(one.thing) for one in self.inputs]
         is_changed = [handle_of(thing) is not handle or self.is_in_place and thing is given[0]
                       for thing, handle in zip(given, handles, strict=True)]
-        if not recorder.futures_of and (outputs_in(made) or any(is_changed) and _running.journal and _running.journal.is_early):
-            self.hand_on(_running.journal, [self])
+        if not recorder.futures_of and (outputs_in(made) or any(is_changed)):
+            warn_of_early_rows()
         were_changed = {id(thing): is_so for thing, is_so in zip(given, is_changed, strict=True)}
 
         def own(thing: Any) -> Any:
@@ -222,6 +211,13 @@ class Step:
         _unfinished.discard(self)
 
 
+def warn_of_early_rows() -> None:
+    """For a call that ends without a computation. The rows that it has read are not kept: what the functions read may change."""
+    if (own := _running.journal) and own.is_early and own.runs:
+        own.is_early = False
+        advise(EARLY)
+
+
 def cancel_unfinished(futures: list[Any]) -> None:
     """A new graph shares the keys of tasks that a correction leaves alone, and would inherit their failure. Dask's scheduler
     may lose a key that is cancelled and submitted again at once."""
@@ -248,10 +244,6 @@ def steps_before(*lasts: Step) -> list[Step]:
 
 def guesses_before(last: Step) -> list[Guess]:
     return [guess for step in steps_before(last) for guess in step.guesses.values()]
-
-
-def follows_open_types(last: Step) -> bool:
-    return any(guess.is_open or guess.has_open_index for guess in guesses_before(last))
 
 
 def steps_before_functions(last: Step) -> list[Step]:

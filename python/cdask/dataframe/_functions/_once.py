@@ -19,7 +19,7 @@ def detached(result: Any) -> Any:
 
 def called_once(site: bytes | None, parts: Sequence[Any], call: Callable[[], Any], received: Any = None) -> Any:
     """call(), which passes `parts` to the user's function."""
-    if site is None or not (_kept_results.is_active() or _kept_results.offered):
+    if site is None or not _kept_results.is_active():
         return call()
     inputs = Inputs(parts, received)
     return _kept_results.once(site, inputs, call, lambda result: nbytes_of(*inputs.parts, result), detached)

@@ -35,7 +35,7 @@ from ._guesses import (
     two_of,
 )
 from ._meta import as_described, example_index, has_index, is_scalar_meta
-from ._once import has_own_site, once
+from ._once import once
 from ._untyped_results import sample_of
 
 LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
@@ -195,7 +195,7 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, complete: Callabl
     made = own.typed(example, functools.partial(complete or completed, meta) if is_open else None, undeclared)
     if guess and is_open:
         guess.is_open, guess.has_open_index = complete is not with_index_of, mapping.build is not _abi.dk_map_rows
-        guess.has_open_objects, guess.is_of_groups = bool(undeclared), has_own_site(mapping.call.function)
+        guess.has_open_objects = bool(undeclared)
         mark_as_weak(guess, made)
         if not guess.correction and meta.ndim == 1 and is_unknown(meta):  # for operations that refuse strings
             guess.fallback = Correction(meta.iloc[:0].astype("int64"))

@@ -2,14 +2,16 @@
 from __future__ import annotations
 
 import ctypes
+import functools
 from collections.abc import Iterator
 from typing import Any
 
 import pyarrow as pa
 
 from ... import _abi, _compute, _context
-from ..._binding._warnings import Told
+from ..._binding._warnings import Told, advise
 from ..._computing import _replay
+from ..._computing._steps import EARLY
 from ..._conversion import _arrow, _carried, _logical, _nested, _words
 from ..._conversion._pandas_schema import arrow_of, types_with_labels
 from ..._conversion._uuids import with_uuids
@@ -21,10 +23,16 @@ KEPT_INDEX = "__index_of_batches__"  # a stream leaves out an index without a na
 class Stream:
     """The library's stream of lazy rows. Its calls are computations like any other, with the settings of its creation."""
 
+    has_unread_results = False  # of functions, which have shown the types
+
     def __init__(self, rows: Any) -> None:
         self.native = _abi.ArrowArrayStream()
         self.rows, self.options = _replay.snapshot(rows), _compute.Options()
         self.options.is_streamed = True
+        if _replay.is_recording() and (journal := _replay.journal()).is_early and _abi.dk_frame_depth(
+                rows._frame, _abi.DK_STEP_ANY_MAP) and journal.runs:
+            self.journal, self.has_unread_results = journal, True
+            self.options.ticket = journal.next_run(self.options.cluster, False, False, frozenset())._replace(limit=0)
         self.options.fail(_abi.dk_to_arrow_stream(rows._frame, ctypes.byref(self.options.filled), ctypes.byref(self.native)))
         schema = _abi.ArrowSchema()
         self.perform(self.native.get_schema, schema)
@@ -34,6 +42,8 @@ class Stream:
         if self.native.release and is_open():
             self.native.release(ctypes.byref(self.native))
             self.options.caller.failures.close()
+            if self.has_unread_results:  # the reader has asked only for the schema
+                advise(EARLY)
 
     def perform(self, function: Any, out: Any) -> None:
         def status() -> int:
@@ -55,7 +65,7 @@ class Stream:
             del batch  # before the next one is computed
 
     def next_native_batch(self) -> pa.RecordBatch | None:
-        array = _abi.ArrowArray()
+        array, self.has_unread_results = _abi.ArrowArray(), False
         self.perform(self.native.get_next, array)
         return pa.RecordBatch._import_from_c(ctypes.addressof(array), self.native_schema) if array.release else None
 
@@ -82,11 +92,17 @@ def with_final_types(rows: Any) -> Any:
     return rows.persist() if has_guessed_types(rows) else _replay.settled(rows)
 
 
-def pandas_batches(rows: Any) -> Iterator[Any]:
-    """The rows as pandas objects, of one computation: separate ones would repeat a shuffle, perhaps with other rows."""
+@functools.partial(_replay.recorded, has_outputs=False)
+def stream_with_index(rows: Any) -> tuple[Stream, Any, bool]:
+    """Also the rows with their final types, and whether the stream has named their index."""
     rows = with_final_types(rows)
     is_unnamed = [level.name for level in levels_of(rows)] == [None]
-    stream = Stream(rows.rename_axis(KEPT_INDEX) if is_unnamed else rows)
+    return Stream(rows.rename_axis(KEPT_INDEX) if is_unnamed else rows), rows, is_unnamed
+
+
+def pandas_batches(rows: Any) -> Iterator[Any]:
+    """The rows as pandas objects, of one computation: separate ones would repeat a shuffle, perhaps with other rows."""
+    stream, rows, is_unnamed = stream_with_index(rows)
     while (batch := stream.next_native_batch()) is not None:
         made = _arrow.pandas_of_batch(batch, {})
         yield rows._finish(made.rename_axis(None) if is_unnamed else made)

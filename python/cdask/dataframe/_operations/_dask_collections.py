@@ -10,8 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _tasks
-from ..._computing._journal import Journal
-from ..._computing._settling import hand_on_early_rows, offers_behind, withdraw_local
+from ..._computing._steps import warn_of_early_rows
 from ..._conversion._schema import Schema
 from ..._for_dask import _dask_settings, _dask_shuffles
 from ..._on_dask._dask_protocol import is_dask_collection
@@ -40,16 +39,6 @@ def is_array(thing: Any) -> bool:
     return bool(getattr(thing, "ndim", 0)) and hasattr(thing, "shape") and hasattr(thing, "dtype") and not is_of_pandas
 
 
-class WithOffers(bytes):
-    """An argument of Dask's tasks that keeps alive the partitions that were computed early. The dataframe may be gone."""
-
-    offers: list[Journal]
-
-    def __reduce__(self) -> Any:
-        withdraw_local(self.offers)
-        return bytes, (bytes(self),)
-
-
 def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = (),
               bounds: Sequence[int] | None = None) -> tuple[Any, str]:
     """A graph of Dask's with what `function` makes of each partition, under the keys (name, number, *tail); and that name.
@@ -67,10 +56,7 @@ def blocks_of(rows: Any, function: Callable, *args: Any, tail: tuple = (),
         firsts, count = [firsts[bound] for bound in bounds], len(bounds) - 1
     schema, convert = _pickling.pickled(Schema(rows, has_divisions=False)), _pickling.pickled((function, args))
     name = f"{_tasks.name_of(function)}-{tokenize(rows, schema, convert, tail, bounds)}"
-    hand_on_early_rows()
-    if offers := offers_behind():
-        convert = WithOffers(convert)
-        convert.offers = offers
+    warn_of_early_rows()
     tasks = [entered((name, i, *tail), "convert", schema, convert, *map(TaskRef, keys[first:end]))
              for i, first, end in zip(range(count), firsts[:-1], firsts[1:], strict=True)]
     mark_versions(tasks, rows._frame)
