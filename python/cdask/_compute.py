@@ -15,6 +15,7 @@ from typing import Any
 from . import _abi, _context, _tasks, config
 from ._binding import _exceptions, _signals
 from ._computing import _commits, _endings, _kept_results, _replay
+from ._computing._plans import use_of
 from ._conversion import _values
 from ._serializing import _pickled_exceptions
 from ._support import _forked
@@ -245,7 +246,7 @@ def persist(lazies, **options):
     kept = (_abi.dk_frame * len(lazies))()
     chosen = Options(**options)
     if chosen.cluster is not None:
-        _replay.prepare(True, chosen.cluster)
+        _replay.prepare(True, chosen.cluster, use_of(frame_array(lazies)))
     with Told():
         run_on(_abi.dk_persist, lazies, chosen, kept, discard=lambda: [*map(_abi.dk_forget, kept)])
         return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
@@ -282,7 +283,7 @@ def run_on(function, lazies, options, *out, discard=None):
         options.filled.commits_last = (has_one_writer(lazies) if function is _abi.dk_frame_graph_with else
                                        function is _abi.dk_compute_values or options.cluster is None)
         if len(lazies) > 1:
-            _replay.prepare(True, options.scheduler)
+            _replay.prepare(True, options.scheduler, use_of(frame_array(lazies)))
     try:
         perform(options, function, frame_array(lazies), len(lazies), ctypes.byref(options.filled), *out, discard=discard)
     except _replay.Misfit as misfit:
@@ -347,8 +348,8 @@ def to_file(frame, path, filled, write=_abi.dk_to_file, **options):
     return nrows.value
 
 
-def build(options, function, *arguments):
-    """Calls a function of the library that computes something to build a frame, and gives that."""
+def build(options, function, *arguments, reads=None):
+    """Calls a function of the library that computes something to build a frame, and gives that. It `reads` only that frame."""
     made = []
 
     def status_of(*arguments):
@@ -362,7 +363,7 @@ def build(options, function, *arguments):
         return options.error.status
 
     with Told():
-        perform(options, status_of, *arguments, discard=lambda: _abi.dk_forget(made[0]))
+        perform(options, status_of, *arguments, discard=lambda: _abi.dk_forget(made[0]), use=reads and use_of([reads]))
     return made[0]
 
 
@@ -390,7 +391,7 @@ class _LibraryCall:
             weakref.finalize(self, discard_result, self.statuses).atexit = False
 
 
-def perform(options, function, *arguments, discard=None):
+def perform(options, function, *arguments, discard=None, use=None):
     """Calls a function of the library that computes, so that signals are handled meanwhile, and Ctrl-C stops it.
 
     Except for frames, the arguments must own what they point to. discard() frees a result that an exception keeps from the
@@ -401,8 +402,8 @@ def perform(options, function, *arguments, discard=None):
         _context.settle_optimizer()
         only_plans = function is _abi.dk_explain_with or function is _abi.dk_frame_graph_with
         expressions = call.frames, [getattr(one, "handles", one) for one in arguments[:1]]  # a record must keep no lazy object
-        frames = arguments[0] if arguments and hasattr(arguments[0], "handles") else ()
-        with contextlib.nullcontext() if only_plans else journaled(options, expressions, function is _abi.dk_persist, frames):
+        use = use or use_by(function, arguments) if _replay.is_recording() else None
+        with contextlib.nullcontext() if only_plans else journaled(options, expressions, function is _abi.dk_persist, use):
             _perform(options, call)
     except BaseException as problem:
         if isinstance(problem, _replay.Misfit):
@@ -415,13 +416,24 @@ def perform(options, function, *arguments, discard=None):
         options.caller.failures.close()
 
 
-def journaled(options, expressions, has_futures, frames=()):
+def use_by(function: Any, arguments: Sequence[Any]) -> Any:
+    """What a call of the library computes. None: a graph."""
+    if hasattr(first := arguments[0] if arguments else None, "handles"):
+        return use_of(first)
+    if not isinstance(first, _abi.dk_frame):
+        return None
+    is_first_part = function is _abi.dk_head_partitions and arguments[2] > 0 and not any(
+        _abi.dk_frame_depth(first, kind) for kind in (_abi.DK_STEP_GROUPBY, _abi.DK_STEP_OPERATOR))
+    return use_of([first], npartitions=arguments[2] if is_first_part else None)
+
+
+def journaled(options, expressions, has_futures, use=None):
     """A block whose tasks keep their results, if the running call may have to restart."""
     if options.is_streamed or not _replay.is_recording():
         return _kept_results.holding(options.ticket)
     journal = _replay.journal()
     journal.is_reachable &= not options.foreign_get
-    _replay.prepare(False, options.scheduler, lambda checks: _commits.dropped_checks(frames, checks) if frames else ())
+    _replay.prepare(False, options.scheduler, use)
     if not _replay.may_repeat_effects():
         return _kept_results.holding(None)
     journal.expressions.append(expressions)

@@ -37,6 +37,8 @@ class Guess:
         self.look: Callable[[Any], None] | None = None  # computes the first results on a scheduler, while the guess is weak
         self.has_open_index = self.has_open_objects = False
         self.check: int | bytes = 0  # the id() of the Call that raises its Misfit, or that call as a plan has it
+        self.confirm: Callable[[Any, int | None], None] | None = None  # runs the check on a scheduler, for so many partitions
+        self.is_confirmed = False  # whether that has succeeded for all
         self.is_probed = False  # then it outlasts corrections of its step's inputs that leave its `basis` alone
         self.feeds_function = False  # as its Step said when it was last built
         self.flags: Any = None  # for that function: which partitions have floats (_earlier_types.py)

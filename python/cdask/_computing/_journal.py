@@ -61,6 +61,8 @@ class Journal:
         self.keeps_all = False  # for the next run, beyond the limit in files
         self.has_warned = False  # of a widening, which may change values downstream even where their types stay
         self.is_early = False  # it has computed partitions only to learn a type
+        self.confirmed: set[Any] = set()  # the keys of the guesses that it has checked, since its plan does not
+        self.retyped: weakref.WeakSet[Any] = weakref.WeakSet()  # the steps that have got their types from its early rows
         self.scheduler: Any = None  # of the computation, for the deferred calls that read rows before it
         self.reuses, self.is_reachable = False, True
 

@@ -81,6 +81,11 @@ def types_of(thing: Any) -> Any:
     return rows._kinds() if hasattr(type(rows), "_kinds") else None
 
 
+def labels_of(thing: Any) -> Any:
+    """Of the columns of a dataframe."""
+    return thing._names() if is_lazy(thing) and hasattr(type(thing), "columns") else None
+
+
 def snapshot(thing: Any) -> Any:
     """A copy that later assignments to `thing` leave alone."""
     return with_state(object.__new__(type(thing)), state_of(thing)) if is_lazy(thing) else thing

@@ -43,9 +43,11 @@ from ._origins import (
 from ._settling import (
     Unprepared,
     awaited_guesses,
+    confirm,
     defers_reading,
     defers_value,
     end_deferrals,
+    end_look,
     may_repeat_effects,
     prepare,
     reads_early,
@@ -84,7 +86,7 @@ __all__ = ["HELPERS", "HOLDERS", "PLAIN", "Guess", "Misfit", "Probe", "Step", "a
            "defers_value", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
            "is_replaying", "journal", "may_repeat_effects", "needs_record", "new_guess", "new_site",
            "note", "notes_behind", "observers", "origin_of", "outside_calls", "pin_arguments", "prepare", "reads_early",
-           "recorded", "require_real_types", "resumed", "scheduler_of_replay", "settled", "snapshot", "state_of", "steps_up_to",
+           "recorded", "require_real_types", "resumed", "scheduler_of_replay", "snapshot", "state_of", "steps_up_to",
            "traced_copy", "weak_guesses", "with_real_types"]
 
 RESTARTS_UNPROBED = 2  # a probe reads all rows, while most restarts come after a few
@@ -139,10 +141,15 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
     for one in list(_unfinished) if _unfinished else ():
         one.release_if_finished()
     unsettled: Sequence[Step] = ()
-    has_settled, scheduler = False, None
+    unconfirmed: Sequence[Guess] = ()
+    has_settled, scheduler, npartitions = False, None, None
     while True:
         earlier, call, is_built = step, function, False
         try:
+            if unconfirmed and step:
+                _running.call, step.is_settled = step, True
+                confirm(step, unconfirmed, scheduler, npartitions)
+                unconfirmed = ()
             if unsettled and step:
                 _running.call, step.is_settled = step, True
                 settle(unsettled, scheduler)
@@ -164,11 +171,11 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
             is_lazy = len(outputs_in(made)) == (len(made) or 1 if type(made) in (list, tuple) else 1)
             if made is not None and not (recorder.has_outputs and step.is_repeatable and is_lazy):
                 require_real_types()  # no replay can correct a value
-                if nruns and len(journal().runs) == nruns:  # the call itself has read no rows
-                    warn_of_early_rows()
+                if earlier and len(journal().runs) == nruns and not _running.has_computed:
+                    end_look()
             return step.finish(made)
         except Unprepared as need:
-            unsettled, scheduler = need.steps, need.scheduler
+            unsettled, unconfirmed, scheduler, npartitions = need.steps, need.guesses, need.scheduler, need.npartitions
         except Exception as problem:
             step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem)
             has_run = _running.has_computed and (is_built or step.is_provisional)
@@ -176,8 +183,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 misfit.is_final |= is_built and not step.is_repeatable
                 if not corrects(problem, step, seen):
                     raise
-                has_settled = False
-            elif isinstance(problem, TooDeepError):
+                has_settled, unconfirmed = False, ()
+            elif unconfirmed or isinstance(problem, TooDeepError):
                 raise
             elif is_built and step.is_provisional:  # the call may accept the real types
                 end_deferrals(step)
@@ -185,6 +192,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
                 unsettled = () if falls_back(problem, weak) else steps_before(step)  # the call may accept the real types
             elif is_built or not falls_back(problem, seen):
+                if is_built and not has_run and isinstance(problem, AttributeError):  # hasattr() is a look
+                    end_look()
                 raise
         function = call
         if step and is_built and len(seen) > RESTARTS_UNPROBED:
@@ -235,13 +244,6 @@ def recorded(function: Callable, again: Callable | None = None, **options: Any) 
                 for one in left.values():
                     one.fail()
     return public_call
-
-
-@functools.partial(recorded, has_outputs=False)
-def settled(things: Any) -> Any:
-    """Lazy objects for a consumer that cannot restart, with types that first results have confirmed. They change in place."""
-    prepare(settles=True)
-    return things
 
 
 def with_real_types(thing: Any) -> Any:

@@ -1,11 +1,12 @@
 """Decides guesses before a computation, where a restart would be impossible or would repeat calls."""
 from __future__ import annotations
 
+import enum
 from collections.abc import Callable, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._binding._warnings import advise
-from ._guessing import Guess, Probe, decide
+from ._guessing import Guess, Misfit, Probe, decide
 from ._origins import has_effects, origin_of
 from ._steps import (
     REPEATS,
@@ -18,24 +19,52 @@ from ._steps import (
     steps_before,
     steps_before_functions,
     steps_up_to,
+    warn_of_early_rows,
 )
 
 
+class Purpose(enum.Enum):
+    COMPUTE = enum.auto()
+    EXPORT = enum.auto()  # Dask computes later, and asks many times
+    SHOW = enum.auto()  # the user asks for types
+
+
+class Use(NamedTuple):
+    """What the running call does with its inputs (_plans.py)."""
+
+    frames: Sequence[Any]
+    checked_by: Callable[[Sequence[Any], Sequence[Guess]], list[Guess]]
+    purpose: Purpose
+    npartitions: int | None  # it needs only so many of each function's first partitions
+
+
 class Unprepared(BaseException):
-    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. The first
-    results of `steps` are to be computed before, on `scheduler`."""
+    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. Before, the first
+    results of `steps` are to be computed on `scheduler`, and the checks of `guesses` for `npartitions`."""
 
-    def __init__(self, scheduler: Any, steps: Sequence[Step] = ()) -> None:
-        self.scheduler, self.steps = scheduler, steps
+    def __init__(self, scheduler: Any, steps: Sequence[Step] = (), guesses: Sequence[Guess] = (),
+                 npartitions: int | None = None) -> None:
+        self.scheduler, self.steps, self.guesses, self.npartitions = scheduler, steps, guesses, npartitions
 
 
-def notice_changes(last: Step) -> bool:
-    """Marks the steps whose expressions have copies of containers that have changed. Returns whether there are any."""
+def notice_changes(last: Step, computes: bool) -> bool:
+    """Marks the steps whose expressions have copies of containers that have changed. A computation also takes nothing from the
+    rows that another call has read. Returns whether there are any such steps."""
     outdated = [step for step in steps_before(last) if any(has_changed() for has_changed in step.watched)]
+    if computes:
+        outdated += [step for step in steps_up_to(last, skips_persisted=True) if step.read_by not in (None, journal().name)]
     for step in outdated:
-        step.guesses, step.watched, step.is_stale = {}, [], True
+        step.guesses, step.watched, step.is_stale, step.read_by = {}, [], True, None
         Guess.corrections += 1
     return bool(outdated)
+
+
+def end_look() -> None:
+    """For a call that has read rows only to show their types. The next computation finds the types anew."""
+    if own := _running.journal:
+        for step in own.retyped:
+            step.read_by = own.name
+        warn_of_early_rows()
 
 
 def weak_guesses(last: Step) -> list[Guess]:
@@ -63,15 +92,28 @@ def probes_before_calls(last: Step) -> dict[Guess, Probe]:
         guess: guess.probe for step in feeding for guess in step.guesses.values() if guess.probe and not guess.correction}
 
 
-def open_before_calls(last: Step, dropped: Callable) -> list[Step]:
-    """The steps whose objects have not shown their type, and go to a user's function. A partition of missing values fits any
-    guess, so it would reach that function as strings. dropped(checks) gives those that the computation does not run."""
+def open_before_calls(last: Step) -> list[Guess]:
+    """Those of objects that have not shown their type, and go to a user's function. A partition of missing values fits any
+    guess, so it would reach that function as strings."""
     if any(step.recorder and step.recorder.takes_part for step in steps_up_to(last)):
         return []
-    steps = {guess.check: step for step in steps_before_functions(last)
-             for guess in step.guesses.values() if guess.look and guess.has_open_objects}
-    unused = dropped(set(steps)) if steps else ()
-    return [step for check, step in steps.items() if check not in unused]
+    return [guess for step in steps_before_functions(last)
+            for guess in step.guesses.values() if guess.look and guess.has_open_objects]
+
+
+def unconfirmed_guesses(last: Step, use: Use) -> list[Guess]:
+    """Those that calls have relied on, although the plan does not check them."""
+    steps = list(steps_up_to(last, skips_persisted=True))
+    relying = [step for step in steps if step.relied_on]
+    if not relying:
+        return []
+    # A loop over partitions must not run a function on all of them each time.
+    is_whole = use.purpose is Purpose.COMPUTE and not any(step.takes_part for step in steps)
+    guesses = [guess for step in steps_up_to(*relying, skips_persisted=True) for guess in step.guesses.values()
+               if guess.confirm and guess.key not in journal().confirmed and (is_whole or not guess.is_confirmed)]
+    pruned = set(guesses).difference(use.checked_by(use.frames, guesses))
+    used = [step for step in relying if not (step.guesses and pruned.issuperset(step.guesses.values()))]
+    return use.checked_by([frame for step in used for frame in step.relied_on], [one for one in guesses if one in pruned])
 
 
 def reads_early(has_function: bool = False) -> bool:
@@ -93,8 +135,17 @@ def defers_reading() -> bool:
 
 
 def defers_value(argument: Any) -> bool:
-    """The same for a call that needs the value of a lazy argument. One that no function makes is computed at once."""
-    return origin_of(argument) is not None and defers_reading()
+    """The same for a call that needs the value of a lazy argument. One that no function makes is computed at once.
+    Otherwise each computation gets the value anew, as in Dask."""
+    if not is_recording():
+        return False
+    step = _running.call
+    if (step.has_value or origin_of(argument) is not None) and defers_reading():
+        step.has_value = True
+        return True
+    if step.has_value:
+        step.read_by = journal().name
+    return False
 
 
 def end_deferrals(last: Step) -> None:
@@ -102,6 +153,7 @@ def end_deferrals(last: Step) -> None:
         with step.lock:
             if step.is_deferred:
                 step.is_deferred, step.may_defer, step.is_stale, step.guesses = False, False, True, {}
+                journal().retyped.add(step)
     Guess.corrections += 1  # even if another thread has ended them, since a step that was built meanwhile counts as checked
 
 
@@ -119,25 +171,33 @@ def scheduler_of_replay() -> Any:
     return journal().scheduler if _running.is_replaying else None
 
 
-def prepare(settles: bool = False, scheduler: Any = None, dropped: Callable = lambda checks: ()) -> None:
+def prepare(settles: bool = False, scheduler: Any = None, use: Use | None = None) -> None:
     """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
     first results have to confirm weak guesses."""
-    require_real_types(scheduler)
     step = _running.call
-    if is_recording() and not _running.is_replaying and not step.is_settled:
-        if notice_changes(step):
-            raise Unprepared(scheduler)
-        if probes := probes_before_calls(step):
-            step.is_settled = True
-            decide(probes, {"scheduler": scheduler})
-            step.is_settled = False
-            for guess in probes:
-                guess.probe = None
-            raise Unprepared(scheduler)
-        if any(weak_guesses(one) for one in steps_up_to(step) if one.selects_by_type or settles and one is step):
-            raise Unprepared(scheduler, steps_before(step))
-        if journal().is_reachable and (steps := open_before_calls(step, dropped)):
-            raise Unprepared(scheduler, steps)
+    if not is_recording() or _running.is_replaying or step.is_settled:
+        return
+    if notice_changes(step, use is None or use.purpose is Purpose.COMPUTE):
+        journal().scheduler = scheduler
+        raise Unprepared(scheduler)
+    require_real_types(scheduler)
+    if probes := probes_before_calls(step):
+        step.is_settled = True
+        decide(probes, {"scheduler": scheduler})
+        step.is_settled = False
+        for guess in probes:
+            guess.probe = None
+        raise Unprepared(scheduler)
+    relied_on = unconfirmed_guesses(step, use) if use else []
+    if use and relied_on and use.purpose is not Purpose.SHOW:
+        raise Unprepared(scheduler, (), relied_on, use.npartitions)
+    if settles or any(weak_guesses(one) for one in steps_up_to(step) if one.needs_first_types):
+        weak = weak_guesses(step)
+    else:
+        weak = open_before_calls(step) if journal().is_reachable else []
+    if needed := {*(use.checked_by(use.frames, weak) if use else weak), *(guess for guess in relied_on if guess.look)}:
+        raise Unprepared(scheduler, [one for one in steps_before(step)
+                                     if one.needs_first_types or not needed.isdisjoint(one.guesses.values())])
 
 
 def settle(steps: Sequence[Step], scheduler: Any) -> None:
@@ -145,13 +205,33 @@ def settle(steps: Sequence[Step], scheduler: Any) -> None:
     own = journal()
     own.reuses = own.keeps_all = own.is_early = True
     for step in steps:
-        earlier, step.history = step.history, {} if step.selects_by_type else step.history  # the first real types count
+        earlier, step.history = step.history, {} if step.needs_first_types else step.history
         refresh(step)
         step.history = step.history or earlier
         for guess in step.guesses.values():
             if guess.look:
-                guess.look(scheduler)
+                try:
+                    guess.look(scheduler)
+                except Misfit:
+                    own.retyped.add(step)
+                    raise
                 guess.look = None
     own.keeps_all = False
     if own.runs and not own.stop():
         advise(f"the types of a function's results were needed early: pass an example of the result as meta. {REPEATS}")
+
+
+def confirm(last: Step, guesses: Sequence[Guess], scheduler: Any, npartitions: int | None) -> None:
+    """Runs the checks of the guesses. The further runs of the running call get the results of the functions before them."""
+    own = journal()
+    own.reuses = True
+    for guess in guesses:
+        if guess.confirm:
+            guess.confirm(scheduler, npartitions)
+        guess.is_confirmed |= npartitions is None
+        own.confirmed.add(guess.key)
+    guessing = [step for step in steps_up_to(last) if not set(guesses).isdisjoint(step.guesses.values())]
+    if any(step.sites for step in steps_before(*guessing)):
+        own.is_early = True
+        if not own.stop():
+            advise(f"a call has relied on the type of a function's column that is not used: drop that column earlier. {REPEATS}")

@@ -5,6 +5,7 @@ import contextlib
 import copy
 import functools
 import inspect
+import itertools
 import os
 import threading
 import time
@@ -27,6 +28,7 @@ from ._origins import (
     handle_of,
     is_lazy,
     is_mutable,
+    labels_of,
     origin_of,
     outputs_in,
     set_origin,
@@ -36,6 +38,7 @@ from ._origins import (
     types_of,
     with_state,
 )
+from ._reliance import relied_on
 
 REPEATS = "The results so far could not all be kept, so functions are now called twice for some partitions"
 EARLY = ("a type was needed before the computation, so a function has run on real rows and will get them again. Pass each "
@@ -61,7 +64,8 @@ class Recorder(NamedTuple):
 
     again: Callable[..., Any]  # makes the call again. A method is looked up by name, because its object's class may change
     has_outputs: bool = True  # False: its results are values
-    selects_by_type: bool = False  # its result depends on types in a way that no Misfit corrects, so weak guesses will not do
+    # The type of a column decides only those parts of its result that are computed from the column; or a test of its arguments.
+    ignores_types: bool | Callable[[tuple, dict[str, Any]], bool] = False
     takes_part: bool = False  # of the partitions, so that a probe of all would cost too much
     limits_rows: bool = False  # of a function's input, so that the results of whole partitions do not serve it
     prepare: Callable[[tuple, dict[str, Any]], tuple[tuple, dict[str, Any]]] | None = None  # of arguments, before the record
@@ -90,7 +94,13 @@ class Step:
         self.futures: list[Any] = []
         self.lock = threading.RLock()  # of replays
         self.version, self.checked, self.is_stale, self.is_repeatable = 0, Guess.corrections, False, True
-        self.selects_by_type = recorder.selects_by_type or kwargs.get("numeric_only") is True
+        self.ignores_types = ignores(args, kwargs) if callable(ignores := recorder.ignores_types) else ignores
+        self.relied_on: list[Any] = []  # expressions (_reliance.py)
+        self.may_relabel = False  # whether other types might give its result other columns
+        self.needs_first_types = False  # its result goes to calls that a restart cannot repeat
+        self.shows_index = False  # it makes columns of the index
+        self.has_value = False  # its expression has the value of a lazy argument
+        self.read_by: str | None = None  # the journal of the call whose rows it was built from, if these serve no other
         self.takes_part = recorder.takes_part or bool(args) and type(args[0]) in HOLDERS
         self.is_in_place = kwargs.get("inplace") is True
         # Tasks share a function's further arguments with the caller, and these may be large.
@@ -136,6 +146,7 @@ class Step:
                       for thing, handle in zip(given, handles, strict=True)]
         if not recorder.futures_of and (outputs_in(made) or any(is_changed)):
             warn_of_early_rows()
+        self.note_reliance([*itertools.compress(given, is_changed), *outputs_in(made)])
         were_changed = {id(thing): is_so for thing, is_so in zip(given, is_changed, strict=True)}
 
         def own(thing: Any) -> Any:
@@ -152,6 +163,15 @@ class Step:
                 handle.origin = origin
             set_origin(thing, origin)
         return made
+
+    def note_reliance(self, outputs: list[Any]) -> None:
+        if self.ignores_types:
+            return
+        inputs = [one.thing for one in self.inputs if one.origin]
+        self.relied_on = relied_on(inputs, outputs)
+        if self.is_provisional and "meta" not in self.arguments[1]:
+            self.may_relabel = "numeric_only" in self.arguments[1] or any(
+                (labels := labels_of(one)) is not None and labels not in map(labels_of, inputs) for one in outputs)
 
     def update(self) -> None:
         """Makes the call again, if its inputs or guesses have changed."""
@@ -177,6 +197,8 @@ class Step:
         _running.has_computed = False
         try:
             made = self.recorder.again(*args, **kwargs)
+            assigned = [new for old, new in things.items() if self.is_in_place or handle_of(new) is not handle_of(old.thing)]
+            self.note_reliance([*assigned, *outputs_in(made)])
             if self.recorder.futures_of:  # which may ask for a graph, and must not prepare the outer call for that
                 self.futures, self.journals = self.recorder.futures_of(made), [journal()]
         finally:
@@ -206,7 +228,7 @@ class Step:
             self.release()
 
     def release(self) -> None:
-        self.inputs, self.arguments, self.guesses, self.futures, self.journals = [], None, {}, [], []
+        self.inputs, self.arguments, self.guesses, self.futures, self.journals, self.relied_on = [], None, {}, [], [], []
         self.recorder = self.recorder if self.version else None  # the user may still hold the first, failed result
         _unfinished.discard(self)
 
@@ -226,14 +248,14 @@ def cancel_unfinished(futures: list[Any]) -> None:
             future.cancel()
 
 
-def steps_up_to(*lasts: Step) -> Iterator[Step]:
+def steps_up_to(*lasts: Step, skips_persisted: bool = False) -> Iterator[Step]:
     """Each comes after those that it depends on."""
     stack, seen = [(one, False) for one in reversed(lasts)], set()
     while stack:
         step, is_due = stack.pop()
         if is_due:
             yield step
-        elif step not in seen:
+        elif step not in seen and not (skips_persisted and step.journals):
             seen.add(step)
             stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
 
@@ -303,6 +325,17 @@ def note(text: str) -> None:
         step.notes.append(text)
 
 
+def need_first_types() -> None:
+    """Computations of the running call's result decide its weak guesses first."""
+    if is_recording():
+        _running.call.needs_first_types = True
+
+
+def show_index() -> None:
+    if is_recording():
+        _running.call.shows_index = True
+
+
 def pin_arguments(copies: Mapping[int, Any], has_changed: Callable[[], bool]) -> None:
     """A replay of the running call gets these copies, by the id() of their originals. One is due if has_changed()."""
     if step := running_step():
@@ -365,6 +398,7 @@ def new_guess(name: Any, warns: bool, basis: Any = None) -> Guess | None:
         step.guesses[key] = Guess(warns, basis)
     guess = step.guesses[key]
     guess.is_used, guess.look, guess.flags, guess.feeds_function = True, None, None, step.feeds_function
+    guess.confirm, guess.is_confirmed = None, False
     return guess
 
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from .. import _abi, _context
 from .._binding._lifetime import as_persisted
-from .._computing._replay import settled
+from .._computing._plans import settled
 from .._conversion import _values
 from .._serializing import _pickling
 from .._support import _patches

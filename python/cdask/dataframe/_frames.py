@@ -706,7 +706,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
             made = made._assigned({name: value(made) if callable(value) and not isinstance(value, Delayed) else value}, True)
         return made
 
-    @_replay.recorded
+    @functools.partial(_replay.recorded, ignores_types=True)
     def _assigned(self, columns, are_labels=False):
         """assign() for names of any kind. If they `are_labels` of the user's, one of an outer level means all columns below it,
         and a tuple adds no level."""

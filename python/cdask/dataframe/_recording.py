@@ -12,6 +12,8 @@ from typing import Any
 from .._binding._lifetime import Lazy
 from .._computing import _replay
 from .._computing._origins import _origins
+from .._computing._plans import settled
+from .._computing._settling import Purpose
 from ._expression._collections import Collection
 from ._expression._kinds import FrameBase, RowsBase
 from ._groups._group_functions import GroupWindows
@@ -36,12 +38,20 @@ HOLDERS = Choice, Loc, Partitions, Value
 Arguments = tuple[tuple, dict[str, Any]]
 
 # These build nothing, or only call others that are recorded. pipe() and assign() run the user's code, which must not run again.
-UNRECORDED = frozenset("""assign at compute divisions dtype iat iloc known_divisions loc name ndim npartitions partitions persist
-    pipe __bool__ __call__ __deepcopy__ __del__ __dir__ __getattr__ __hash__ __init__ __init_subclass__ __narwhals_lazyframe__
-    __new__ __reduce__ __repr__ __setattr__""".split())
+UNRECORDED = frozenset("""assign at compute divisions dtype iat iloc iterrows itertuples known_divisions loc name ndim npartitions
+    partitions persist pipe __bool__ __call__ __deepcopy__ __del__ __dir__ __getattr__ __hash__ __init__ __init_subclass__
+    __narwhals_lazyframe__ __new__ __reduce__ __repr__ __setattr__""".split())
 # These show types, and are not recorded, may return None, or decide which attributes their result has.
-SHOWING_TYPES = frozenset("""columns describe dtype explain info select_dtypes tz _meta _meta_nonempty _repr_html_
-    __narwhals_lazyframe__ __repr__""".split())
+SHOWING_TYPES = frozenset("""describe dtype explain info select_dtypes tz _meta _meta_nonempty _repr_html_ __narwhals_lazyframe__
+    __repr__""".split())
+# These show only the labels of a dataframe's columns.
+SHOWING_LABELS = "columns", "__contains__", "__iter__"
+# See Recorder.ignores_types. A method that is missing here is right too, but may run a function whose column is not used.
+IGNORING_TYPES = frozenset("""add_prefix add_suffix astype clear_divisions columns concat copy drop drop_duplicates dropna fillna
+    get_partition groupby head index insert join merge nlargest nsmallest pop query rename rename_axis repartition replace resample
+    reset_index sample set_index shape shuffle size sort_index sort_values tail to_frame value_counts __delitem__ __getitem__
+    __setitem__""".split())
+REDUCTIONS = frozenset("agg aggregate count first last max mean median min nunique std sum var".split())
 
 
 def record_calls(module: dict[str, Any]) -> None:
@@ -49,30 +59,41 @@ def record_calls(module: dict[str, Any]) -> None:
     _replay.HELPERS.update(with_subclasses(*HELPERS))
     _replay.HOLDERS.update(HOLDERS)
     kinds = {*with_subclasses(Collection, GroupBy), *_replay.HELPERS, *HOLDERS}
+    frame, index = module["DataFrame"], module["Index"]
+    showing_labels = {name: vars(frame)[name] for name in SHOWING_LABELS}
     for owner in {base for kind in kinds for base in kind.__mro__ if base is Lazy or base.__module__.startswith(__package__)}:
         for name, member in list(vars(owner).items()):
             if is_recorded(name) and inspect.isfunction(member):
                 setattr(owner, name, recorded_method(name, member))
             elif is_recorded(name) and type(member) is property:
                 setattr(owner, name, recorded_property(name, member))
+            elif name == "__getattr__" and owner not in (frame, module["Series"], module["Scalar"]):
+                setattr(owner, name, recorded_lookup(member))
+            elif name == "__dir__":
+                setattr(owner, name, of_object(member, _replay.snapshot))  # which has no record, so that nothing is computed
             if name in SHOWING_TYPES:
-                setattr(owner, name, of_real_types(vars(owner)[name]))
-    module["DataFrame"].__getattr__ = with_real_columns(module["DataFrame"].__getattr__)
-    for name in ("dtype", "name"):
-        setattr(module["Index"], name, of_results(getattr(module["Index"], name), lambda steps: True))
-    module["DataFrame"].columns = of_results(module["DataFrame"].columns, has_index_as_column)
-    module["DataFrame"].dtypes = of_results(module["DataFrame"].dtypes, has_open_column)
+                setattr(owner, name, of_object(vars(owner)[name], _replay.with_real_types))
+    frame.__getattr__ = with_real_columns(frame.__getattr__)
+    showing_labels["columns"] = showing_labels["columns"].setter(frame.columns.fset)
+    for name, member in showing_labels.items():
+        setattr(frame, name, of_object(member, with_real_labels))
+    frame.dtypes = of_object(frame.dtypes, functools.partial(with_results_if, has_open_column))
+    index.dtype = of_object(index.dtype, functools.partial(with_results_if, lambda steps: True))
+    index.name = of_object(index.name, functools.partial(with_results_if, has_open_index))
     for name in module["__all__"]:
         function = module[name]
         if inspect.isfunction(function) and function.__module__.startswith(__package__) and not name.startswith(
                 ("assert_", "from_", "read_")):
-            module[name] = _replay.recorded(function)
+            module[name] = _replay.recorded(function, ignores_types=ignores_types(name))
             module[name].__module__ = module["__name__"]  # where pickle finds it
 
 
+def has_open_index(steps: list[_replay.Step]) -> bool:
+    return any(guess.has_open_index for guess in _replay.weak_guesses(steps[-1]))
+
+
 def has_index_as_column(steps: list[_replay.Step]) -> bool:
-    return any(guess.has_open_index for step in steps if step.recorder and step.recorder.again.__name__ == "reset_index"
-               for guess in _replay.weak_guesses(step))
+    return any(has_open_index([step]) for step in steps if step.shows_index)
 
 
 def has_open_column(steps: list[_replay.Step]) -> bool:
@@ -80,21 +101,48 @@ def has_open_column(steps: list[_replay.Step]) -> bool:
     return has_index_as_column(steps) or any(not guess.has_open_index for guess in _replay.weak_guesses(steps[-1]))
 
 
-def of_results(member: Any, is_open: Callable[[list[_replay.Step]], bool]) -> property:
-    """A property that the first results decide, if is_open() of the steps that have built its object."""
-    def getter(self: Any) -> Any:
-        if _replay.needs_record([self]) and (origin := _replay.origin_of(self)) and is_open([*_replay.steps_up_to(origin.step)]):
-            self = _replay.settled(self)
-        return member.fget(self)
-    return property(getter, member.fset, member.fdel, member.__doc__)
+def steps_of(thing: Any) -> list[_replay.Step]:
+    """Those that have built it, for a look from outside of public calls."""
+    origin = _replay.origin_of(thing) if _replay.needs_record([thing]) else None
+    return [*_replay.steps_up_to(origin.step)] if origin else []
 
 
-def of_real_types(member: Any) -> Any:
+def with_results_if(is_open: Callable[[list[_replay.Step]], bool], thing: Any) -> Any:
+    """With the types of the first results, if is_open() of the steps that have built it."""
+    return settled(thing, Purpose.SHOW) if (steps := steps_of(thing)) and is_open(steps) else thing
+
+
+def with_real_labels(rows: Any) -> Any:
+    steps = steps_of(rows)
+    if has_index_as_column(steps):
+        return settled(rows, Purpose.SHOW)
+    return _replay.with_real_types(rows) if any(step.may_relabel for step in steps) else rows
+
+
+def of_object(member: Any, shown: Callable[[Any], Any]) -> Any:
+    """A method or property of shown(its object)."""
     if type(member) is property:
-        getter: Any = member.fget
-        own = functools.wraps(getter)(lambda self: getter(_replay.with_real_types(self) if _origins else self))
-        return property(own, member.fset, member.fdel, member.__doc__)
-    return functools.wraps(member)(lambda self, *args, **kwargs: member(_replay.with_real_types(self), *args, **kwargs))
+        return property(of_object(member.fget, shown), member.fset, member.fdel, member.__doc__)
+    return functools.wraps(member)(lambda self, *args, **kwargs: member(shown(self) if _origins else self, *args, **kwargs))
+
+
+def attribute_of(owner: Any, name: str) -> list[Any] | None:
+    """None: it is a method."""
+    found = getattr(owner, name)
+    return None if inspect.isroutine(found) or type(found) is functools.partial else [found]
+
+
+def recorded_lookup(lookup: Callable) -> Callable:
+    """__getattr__() whose properties and methods are public calls like any other."""
+    of_accessor, of_columns = (_replay.recorded(attribute_of, ignores_types=is_so) for is_so in (False, True))
+
+    @functools.wraps(lookup)
+    def attribute(self: Any, name: str) -> Any:
+        if name.startswith("_") or not _replay.needs_record([self]):
+            return lookup(self, name)
+        found = (of_columns if isinstance(self, (AllWindows, GroupBy, GroupWindows, Rolling)) else of_accessor)(self, name)
+        return found[0] if found else functools.partial(recorded_method(name), self)
+    return attribute
 
 
 def with_real_columns(lookup: Callable) -> Callable:
@@ -106,7 +154,7 @@ def with_real_columns(lookup: Callable) -> Callable:
             if name.startswith("_") or not _replay.needs_record([self]) or not (origin := _replay.origin_of(self)) \
                     or origin.step.guesses:
                 raise
-        return lookup(_replay.settled(self), name)
+        return lookup(settled(self, Purpose.SHOW), name)
     return attribute
 
 
@@ -114,6 +162,15 @@ def with_subclasses(*kinds: type) -> Iterator[type]:
     for kind in kinds:
         yield kind
         yield from with_subclasses(*kind.__subclasses__())
+
+
+def takes_all_columns(args: tuple, kwargs: dict[str, Any]) -> bool:
+    """Of a reduction, whose `numeric_only` may also be passed by position."""
+    return not kwargs.get("numeric_only") and not any(one is True for one in args)
+
+
+def ignores_types(name: str) -> bool | Callable[[tuple, dict[str, Any]], bool]:
+    return takes_all_columns if name in REDUCTIONS else name in IGNORING_TYPES
 
 
 def is_recorded(name: str) -> bool:
@@ -203,20 +260,21 @@ PREPARATIONS: dict[str, Callable] = {
     "rename": functools.partial(with_mappers, False), "rename_axis": functools.partial(with_mappers, True)}
 
 
-def recorded_method(name: str, method: Callable) -> Callable:
+def recorded_method(name: str, method: Callable | None = None) -> Callable:
     def again(self: Any, /, *args: Any, **kwargs: Any) -> Any:
         return getattr(self, name)(*args, **kwargs)
 
     again.__name__ = name
-    made = _replay.recorded(method, again, selects_by_type=name in ("describe", "select_dtypes", "to_delayed"),
+    made = _replay.recorded(method or again, again, ignores_types=ignores_types(name),
                             takes_part=name in ("get_partition", "head", "tail"), limits_rows=name == "head",
                             prepare=PREPARATIONS.get(name))
     return with_variables(made) if name in ("eval", "query") else made
 
 
 def recorded_property(name: str, member: Any) -> property:
-    getter = member.fget if name == "columns" else _replay.recorded(member.fget, lambda self: getattr(self, name))
-    setter = member.fset and _replay.recorded(member.fset, lambda self, value: setattr(self, name, value))
+    recorded = functools.partial(_replay.recorded, ignores_types=ignores_types(name))
+    getter = recorded(member.fget, lambda self: getattr(self, name))
+    setter = member.fset and recorded(member.fset, lambda self, value: setattr(self, name, value))
     return property(getter, setter, member.fdel, member.__doc__)
 
 

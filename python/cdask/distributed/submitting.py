@@ -4,7 +4,7 @@ import ctypes
 import functools
 
 from .. import _abi, _tasks, local
-from .._computing import _collections, _replay
+from .._computing import _collections, _plans, _replay
 from .._conversion import _values
 from .._serializing import _pickling
 from .._binding._annotations import SubmitOptions
@@ -292,11 +292,12 @@ class Submitting:
 
     @functools.partial(_replay.recorded, has_outputs=False)
     def _compute(self, lazies, options):
-        _replay.prepare(True, self)
+        use = _plans.use_of([lazy._frame for lazy in lazies]) if _replay.is_recording() else None
+        _replay.prepare(True, self, use)
         graph, ids, chosen = _abi.graph_p(), (_abi.dk_task_id * len(lazies))(), Options(self, **options.wished)
         try:
             run_on(_abi.dk_frame_graph_with, lazies, chosen, ctypes.byref(graph), ids)
-            with journaled(chosen, list(map(_replay.handle_of, lazies)), True), Batch():
+            with journaled(chosen, list(map(_replay.handle_of, lazies)), True, use), Batch():
                 futures = self._begun(graph, ids, None, options, lazies)
             if _replay.is_recording():
                 Restart(functools.partial(self._compute, options=options), lazies, futures)

@@ -38,6 +38,7 @@ class Correction(NamedTuple):
     has_real_shape: bool = False  # its class, and its columns
     has_real_index: bool = False
     had_integers: bool = False  # in a column that they could not hold
+    firsts: dict[str, tuple[float, int]] | None = None  # if results decide the order of the columns (_column_order.py)
 
 
 def corrected(guess: _replay.Guess | None) -> Any:
@@ -285,7 +286,7 @@ class Checked:
         labels = labels_of(made)
         shown = frozenset(label for label, column in zip(labels, columns_of(made), strict=True) if column.notna().any())
         columns = list(map(example_of_column, columns_of(made)))
-        raise self.misfit(cause, made, columns, made.index, real=shown, has_real_shape=True)
+        raise self.misfit(cause, made, columns, made.index, real=shown, has_real_shape=True, firsts={})
 
     def with_all_columns(self, made: pd.DataFrame, cause: str) -> pd.DataFrame:
         """Partitions with different columns give all of these, as in pandas.concat()."""

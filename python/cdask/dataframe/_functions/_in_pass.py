@@ -8,6 +8,7 @@ from typing import Any
 from ... import _tasks
 from ..._serializing import _pickling
 from .._translation._conditions import native
+from ._checks import note_check
 
 
 def called_where(values: Any, mask: Any, call: _tasks.Call, *columns: Any, guess: Any = None) -> Any:
@@ -15,6 +16,6 @@ def called_where(values: Any, mask: Any, call: _tasks.Call, *columns: Any, guess
     dataframe with plain types and without names or index."""
     _tasks.begin()
     packed = binascii.b2a_base64(_pickling.pickled(call))
-    if guess:
-        guess.check = packed
-    return native("call_where", values, mask, "python", packed.decode(), *columns)
+    made = native("call_where", values, mask, "python", packed.decode(), *columns)
+    note_check(guess, packed, made)
+    return made

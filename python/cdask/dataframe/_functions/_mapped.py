@@ -13,7 +13,9 @@ import pandas as pd
 from ... import _abi, _tasks
 from ..._binding._ignored import DEFAULT_TRUE, IGNORED, warn_of_unused
 from ..._computing import _replay
+from ..._computing._plans import settled
 from ..._computing._portable import Portable
+from ..._computing._steps import need_first_types
 from ..._conversion import _arrow
 from ..._conversion._pandas_schema import as_for_user, plain_labels, receiving
 from ..._on_dask._dask_protocol import is_dask_collection
@@ -155,7 +157,7 @@ def from_delayed(dfs: Any, meta: Any = None, divisions: Any = None, prefix: str 
 
 def from_lazy_calls(func: Callable, calls: list[tuple], meta: Any, divisions: Any, label: str, enforces_meta: bool = True) -> Any:
     """A partition for each of `calls`, the arguments of `func`. The first may be lazy: `func` takes result_of() it."""
-    calls = _replay.settled(calls)
+    calls = settled(calls)
     versions = versions_behind(calls)
     if are_on_cluster([call[0] for call in calls]):
         made = from_futures(func, calls, meta, label, versions, enforces_meta)
@@ -206,6 +208,7 @@ class Overlapping(Collection):
         -------
         list of Delayed
         """
+        need_first_types()
         rows = for_function(self)
         first, *later = _replay.history(rows._types())
         return [delayed(narrowed)(part, first) if later else delayed(part) for part in rows.partitions]

@@ -11,6 +11,8 @@ import pyarrow as pa
 from ... import _abi, _compute, _context
 from ..._binding._warnings import Told, advise
 from ..._computing import _replay
+from ..._computing._plans import settled
+from ..._computing._settling import Purpose
 from ..._computing._steps import EARLY
 from ..._conversion import _arrow, _carried, _logical, _nested, _words
 from ..._conversion._pandas_schema import arrow_of, types_with_labels
@@ -89,7 +91,7 @@ def has_guessed_types(rows: Any) -> bool:
 
 def with_final_types(rows: Any) -> Any:
     """Guessed types are final once all partitions are computed. These spill, which one table of all rows could not."""
-    return rows.persist() if has_guessed_types(rows) else _replay.settled(rows)
+    return rows.persist() if has_guessed_types(rows) else settled(rows, Purpose.COMPUTE)
 
 
 @functools.partial(_replay.recorded, has_outputs=False)

@@ -16,6 +16,8 @@ from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
 from .._functions._checked_method import watched
+from .._functions._checks import note_check
+from .._functions._column_order import has_open_order, in_partition_order
 from .._functions._earlier_types import flagging, in_earlier_types, keep_integers
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
@@ -210,6 +212,9 @@ class PartitionCalls(RowsBase):
         types = (types_made(meta, self) if types is None else types) | (behind_object or {})
         schema = PandasSchema.of_example(meta, types)
         schema.levels |= levels_made(meta.index, self, wide_types or {})
+        if guess and guess.warns and isinstance(call.function, Typed) and has_open_order(guess, self):
+            call, numbers = in_partition_order(call, guess, self)
+            given = [*given, numbers]
         is_told = build is _abi.dk_map_numbered_partitions or build is _abi.dk_map_with_pushdown
         slots = tuple(map(_tasks.Slot, range(1 + len(given) + is_told)))
         is_users_call = bool(guess and guess.warns)
@@ -236,14 +241,14 @@ class PartitionCalls(RowsBase):
             given = [*given, *flags]
 
         def built(call, example):
-            if guess:
-                guess.check = id(call)
             table = _arrow.table(example)
             values = (_abi.dk_value * (len(given) + 1))(*(_abi.dk_lazy(one._frame) for one in given), _values.object_value(call))
             try:
-                return (new_frame if example.ndim == 2 else new_series)(build(source._frame, name, values, len(values), table))
+                made = (new_frame if example.ndim == 2 else new_series)(build(source._frame, name, values, len(values), table))
             finally:
                 _abi.dk_table_unref(table)
+            note_check(guess, id(call), made)
+            return made
 
         made = flagging(built, call, stored.encode(meta), flagged, guess) if flagged else built(call, stored.encode(meta))
         if build is _abi.dk_map_rows:  # the index keeps its types

@@ -11,6 +11,7 @@ import pandas as pd
 
 from ... import _abi, _compute
 from ..._binding._ignored import warn_of_unused, without_ignored
+from ..._computing._steps import show_index
 from ..._conversion import _arrow, _axes, _carried, _labels
 from ..._conversion._native_value import NativeValue
 from ..._conversion._pandas_schema import plain_labels
@@ -252,6 +253,8 @@ class Sorting(Collection):
             raise TypeError(f"reset_index() of a {'series' if is_series else 'dataframe'} has no parameter "
                             f"{'names' if is_series else 'name'!r}")
         rows: Any = self
+        if not drop:
+            show_index()
         if not drop and (name is not None or is_series and rows.name is None):
             rows = rows.rename(0 if name is None else name)  # the number, as for pandas
         called, nlevels = [] if names is None else _labels.listed(names), _abi.dk_frame_index_nlevels(self._frame)
@@ -360,7 +363,8 @@ class Labelling(Collection):
         build, key = ((_abi.dk_set_index, labels._frame) if labels is others[0] else
                       (_abi.dk_set_index_column, _labels.encoded(labels.name)))
         arguments = self._frame, key, ctypes.byref(filled)
-        return self._like(_compute.build(chosen, build, *arguments) if sort or sorted or table else build(*arguments))
+        computes = sort or sorted or table
+        return self._like(_compute.build(chosen, build, *arguments, reads=labels._frame) if computes else build(*arguments))
 
     def _labels_of(self, other: Any) -> Any:
         if hasattr(other, "columns"):

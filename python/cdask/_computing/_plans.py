@@ -1,0 +1,41 @@
+"""Which guesses a computation checks, and the calls that decide guesses for those who compute nothing themselves."""
+from __future__ import annotations
+
+import functools
+from collections.abc import Sequence
+from typing import Any
+
+from .. import _abi
+from . import _commits
+from ._guessing import Guess
+from ._reliance import frames_of
+from ._replay import recorded
+from ._settling import Purpose, Use, prepare
+from ._steps import running_step
+
+
+def checked_by(frames: Sequence[Any], guesses: Sequence[Guess]) -> list[Guess]:
+    """Those whose functions the optimizer leaves in the plan of the frames."""
+    if not frames or not guesses:
+        return []
+    try:
+        dropped = _commits.dropped_checks((_abi.dk_frame * len(frames))(*frames), {guess.check for guess in guesses})
+    except (NotImplementedError, TypeError, ValueError):  # they have no plan, which their own computation reports
+        return list(guesses)
+    return [guess for guess in guesses if guess.check not in dropped]
+
+
+def use_of(frames: Sequence[Any], purpose: Purpose = Purpose.COMPUTE, npartitions: int | None = None) -> Use:
+    return Use(frames, checked_by, purpose, npartitions)
+
+
+def use_of_inputs(purpose: Purpose) -> Use:
+    step = running_step()
+    return use_of([frame for one in (step.inputs if step else ()) for frame in frames_of(one.thing)], purpose)
+
+
+@functools.partial(recorded, has_outputs=False)
+def settled(things: Any, purpose: Purpose = Purpose.EXPORT) -> Any:
+    """Lazy objects for a consumer that cannot restart, with types that first results have confirmed. They change in place."""
+    prepare(True, use=use_of_inputs(purpose))
+    return things
