@@ -16,6 +16,7 @@ from . import _abi, _context, _tasks, config
 from ._binding import _exceptions, _signals
 from ._computing import _commits, _endings, _kept_results, _replay
 from ._computing._plans import use_of
+from ._computing._steps import note_misfit
 from ._conversion import _values
 from ._serializing import _pickled_exceptions
 from ._support import _forked
@@ -58,7 +59,7 @@ class Options:
 
     dsk = wanted = names = None  # of a dict graph: what the user has given, the tasks whose results are wanted, keys by task
     is_streamed = False  # a reader takes the partitions in their order
-    ticket = None  # of a stream, for the results that have shown its types
+    ticket: Any = None  # of a stream, for the results that have shown its types
 
     def __init__(self, scheduler=None, get=None, num_workers=None, optimize_graph=True, fuse=True, concatenate=True, **wishes):
         chosen = chosen_scheduler(_replay.scheduler_of_replay() if scheduler is None else scheduler, get)
@@ -407,6 +408,7 @@ def perform(options, function, *arguments, discard=None, use=None):
             _perform(options, call)
     except BaseException as problem:
         if isinstance(problem, _replay.Misfit):
+            note_misfit(problem)
             problem.is_final |= any(isinstance(one, _abi.dk_frame) and _abi.dk_frame_has_effects(one) for one in arguments)
         options.caller.failures.close()
         if discard:

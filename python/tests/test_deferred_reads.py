@@ -1,4 +1,6 @@
 """A call that needs a function's results to learn a type waits for the first computation."""
+import warnings
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -96,7 +98,9 @@ def test_a_look_at_types_reads_rows_and_warns(tmp_path, name, look):
 
 def test_dtypes_of_a_dataframe_are_the_real_ones(tmp_path):
     made, _ = logged_chain("to_numeric", log := tmp_path / "calls")
-    assert (frame := made.to_frame()).dtypes.x == "int64"
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert (frame := made.to_frame()).dtypes.x == "int64"
+    log.write_text("")
     assert frame.compute().x.tolist() == real_rows_in(log) == DATA.tolist()
 
 
@@ -174,7 +178,8 @@ def test_a_failing_function_is_not_called_again(tmp_path):
 
 def test_a_later_function_may_still_show_the_type_of_its_objects(tmp_path):
     times = deferred_integers(tmp_path).map_partitions(lambda part: pd.to_datetime(part, unit="s"), meta=("x", object))
-    assert times.dt.second.compute().tolist() == DATA.tolist()
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert times.dt.second.compute().tolist() == DATA.tolist()
 
 
 @pytest.mark.parametrize("state", [np.random.RandomState, np.random.default_rng, np.random.seed])
@@ -197,8 +202,9 @@ def test_a_replay_writes_to_the_same_folder(monkeypatch, tmp_path, writer):
 def test_a_replay_gets_meta_as_it_was(tmp_path):
     made = deferred_integers(tmp_path).to_frame().map_partitions(lambda part: part, meta=(meta := {"x": "int64"}))
     meta["y"] = "float64"
-    with pytest.warns(UserWarning, match="will get them again"):
-        assert list(made.columns) == ["x"]
+    with warnings.catch_warnings():
+        warnings.filterwarnings("error", ".*correct meta")
+        assert list(made.compute().columns) == ["x"]
 
 
 def test_isin_takes_an_iterator(tmp_path):

@@ -1,6 +1,5 @@
-"""What cdask reads for its own needs gives a function no row twice, and an early result serves one computation."""
+"""What cdask reads for its own needs gives a function no row twice without a warning, and serves no later computation."""
 import collections
-import gc
 
 import numpy as np
 import pandas as pd
@@ -84,22 +83,9 @@ def test_programs_can_probe_unknown_categories(note):
 
 def with_early_result(note):
     df = dd.from_pandas(DATA, 3).map_partitions(note, meta=dict(DATA.dtypes))
-    assert df.index.name is None and note.ids() == IDS[:4]
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert df.index.name is None and note.ids() == IDS[:4]
     return df
-
-
-@pytest.mark.parametrize("compute", [lambda df: df.id.compute(scheduler="processes"),
-                                     lambda df: cdask.compute(df.id.to_dask_array())[0]], ids=["processes", "array"])
-def test_an_early_result_serves_only_the_next_computation(note, compute):
-    df = with_early_result(note)
-    for called in (IDS[4:], IDS):
-        assert list(compute(df)) == IDS and note.ids() == called
-
-
-def test_an_early_result_outlives_the_dataframe_of_an_array(note):
-    array = with_early_result(note).id.to_dask_array()
-    gc.collect()
-    assert list(array.compute(scheduler="sync")) == IDS and note.ids() == IDS[4:]
 
 
 def test_an_array_of_objects_warns_before_it_repeats_rows(note):
@@ -114,12 +100,18 @@ def on_cluster(df):
         return df.id.compute().tolist()
 
 
-@pytest.mark.parametrize("compute", [on_cluster, lambda df: df.id.to_bag().compute(scheduler="processes", num_workers=1)])
-def test_an_early_result_that_tasks_cannot_reach_is_dropped_with_a_warning(note, compute):
-    df = with_early_result(note)
+@pytest.mark.parametrize("compute", [
+    on_cluster, lambda df: df.id.compute(), lambda df: df.id.compute(scheduler="processes"),
+    lambda df: cdask.compute(df.id.to_dask_array())[0], lambda df: df.id.to_bag().compute(scheduler="processes", num_workers=1)])
+def test_an_early_result_serves_no_later_computation(note, compute):
+    assert list(compute(with_early_result(note))) == IDS == note.ids()
+
+
+def test_a_stream_that_gives_only_its_schema_warns(note):
+    df = dd.from_pandas(DATA, 3).map_partitions(note, meta=dict(DATA.dtypes))
     with pytest.warns(UserWarning, match="will get them again"):
-        assert compute(df) == IDS == note.ids()
-    assert df.id.compute().tolist() == IDS == note.ids()
+        df.__arrow_c_stream__()
+    assert note.ids() == IDS[:4]
 
 
 def test_an_early_result_on_a_closed_cluster_is_computed_again(note):

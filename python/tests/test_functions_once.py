@@ -340,7 +340,9 @@ def test_columns_and_types_that_meta_leaves_open(tmp_path):
     df, note = dd.from_pandas(DATA, 3), noting(tmp_path / "calls")
     assert list(df.map_partitions(lambda part: part.set_index("id"), meta={"n": int}).reset_index().columns) == ["id", "n"]
     df["m"] = df.apply(lambda row: note(row).n, axis=1, meta=object)
-    assert df.dtypes["m"] == "int64" and df.m.sum().compute() == 325 and noted(tmp_path / "calls") == IDS
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert df.dtypes["m"] == "int64"
+    assert df.m.sum().compute() == 325 and noted(tmp_path / "calls") == sorted(IDS + IDS[:54])
 
 
 def test_callbacks_see_one_computation():
@@ -367,13 +369,25 @@ def test_building_with_meta_calls_nothing(tmp_path):
     assert values(df.compute()) == values(DATA) and [noted(tmp_path / name) for name in "abc"] == [IDS] * 3
 
 
-@pytest.mark.parametrize("use", [lambda df: dask.compute(df)[0].index, lambda df: df.reset_index().key.compute(),
-                                 lambda df: [key for key, _ in df.iterrows()]], ids=["dask", "attribute", "stream"])
-def test_an_index_that_is_needed_early_costs_no_second_call(use, tmp_path):
-    note = noting(tmp_path / "calls")
-    df = dd.from_pandas(DATA, 3).map_partitions(lambda part: note(part).set_index(part.id.astype(str).rename("key")),
-                                                meta={"id": int, "n": int})
-    assert list(use(df)) == list(map(str, IDS)) and noted(tmp_path / "calls") == IDS
+def with_open_index(note):
+    return dd.from_pandas(DATA, 3).map_partitions(lambda part: note(part).set_index(part.id.astype(str).rename("key")),
+                                                  meta={"id": int, "n": int})
+
+
+@pytest.mark.parametrize("use", [lambda df: dask.compute(df)[0].index, lambda df: df.reset_index().key.compute()],
+                         ids=["dask", "attribute"])
+def test_an_index_that_is_needed_early_warns_of_the_second_call(use, tmp_path):
+    with pytest.warns(UserWarning, match="will get them again"):
+        assert list(use(with_open_index(noting(tmp_path / "calls")))) == list(map(str, IDS))
+    assert noted(tmp_path / "calls") == sorted(IDS + IDS[:54])
+
+
+@pytest.mark.parametrize("scheduler", ["threads", "processes", "dask", pytest.param("cluster", marks=pytest.mark.slow)])
+def test_a_stream_reuses_the_results_that_have_shown_its_index(scheduler, tmp_path):
+    with using(scheduler), warnings.catch_warnings():
+        warnings.filterwarnings("error", "a type was needed")
+        assert [key for key, _ in with_open_index(noting(tmp_path / "calls")).iterrows()] == list(map(str, IDS))
+    assert noted(tmp_path / "calls") == IDS
 
 
 def of_groups(note):
@@ -385,7 +399,10 @@ def of_groups(note):
 def test_rows_that_are_read_early_cost_no_second_call(scheduler, tmp_path):
     notes = [noting(tmp_path / name) for name in "abc"]
     with using(scheduler):
-        assert of_groups(notes[0]).set_index("id").compute().index.tolist() == IDS
+        indexed = of_groups(notes[0]).set_index("id")
+        assert noted(tmp_path / "a") == IDS
+        (tmp_path / "a").unlink()  # set_index() is a computation of its own, as in Dask
+        assert indexed.compute().index.tolist() == IDS
         df = dd.from_pandas(DATA, 4)
         df["n"] = df.apply(lambda row: None if notes[1](row).id < 1120 else 0.5, axis=1, meta=object)
         assert df.map_partitions(notes[2], meta={"id": int, "n": float}).n.sum().compute() == 20
@@ -398,14 +415,11 @@ def test_rows_that_a_replay_reads_cost_no_second_call(tmp_path):
     assert df.map_partitions(lambda part: part).compute().n.count() == 60 and noted(tmp_path / "calls") == IDS
 
 
-def test_set_index_hands_large_results_of_groups_to_one_computation(tmp_path):
-    seen, rows = [], pd.DataFrame({"k": list(range(8)) * 25_000, "n": range(200_000)})
-    with cdask.config.set(memory_budget="16MB", temporary_directory=str(tmp_path)):
-        df = dd.from_pandas(rows, 8).groupby("k")[["n"]].apply(lambda group: seen.append(len(group)) or group, meta={"n": int})
-        df = df.set_index("n", drop=False)
-        assert list(tmp_path.rglob("*.entry"))
-        assert len(df.compute()) == sum(seen) == len(rows) and not list(tmp_path.rglob("*.entry"))
-        assert len(df.compute()) == sum(seen) / 2
+def test_set_index_keeps_no_results_for_a_later_computation():
+    rate = [1]
+    df = of_groups(lambda group: group.assign(n=rate[0])).set_index("id")
+    rate[0] = 2
+    assert set(df.n.compute()) == {2}
 
 
 def test_a_long_chain():
@@ -508,20 +522,3 @@ def test_to_sql_streams_and_drops_no_rows_of_others(tmp_path):
         rows.to_sql("t", f"sqlite:///{tmp_path / 'db'}", index=False, method=insert_one_more)
     with contextlib.closing(sqlite3.connect(tmp_path / "db")) as connection:
         assert connection.execute("select min(n) from t").fetchone() == (-1,)
-
-
-def test_a_stopped_run_leaves_an_offered_result_to_the_next():
-    def run(journal, name, result):
-        with _kept_results.holding(_kept_results.Ticket(journal, name, 1000, None, frozenset())):
-            return _kept_results.once("site", None, lambda: result, len)
-
-    try:
-        run("look", "first", "offered")
-        _kept_results.learn(["look"], {key: [place] for key, place in _kept_results.listed("look", None)[0]}, True)
-        _kept_results.listed("work", ["stopped"])
-        with pytest.raises(RuntimeError, match="restarted"):
-            run("work", "stopped", "called again")
-        assert run("work", "restart", "called again") == "offered"
-    finally:
-        _kept_results.forget("look")
-        _kept_results.forget("work")

@@ -96,11 +96,13 @@ def test_columns_of_a_pending_result():
     seen = []
     made = lazy().map_partitions(counted(lambda part: part, seen), meta={"k": object, "n": int})
     assert (made.n.dtype, made["k"].name, list(made.columns), isinstance(made, dd.DataFrame)) == ("int64", "k", ["k", "n"], True)
-    assert not seen and not hasattr(made, "nothing")
+    assert not seen and not hasattr(made, "_repr_latex_")
     other = copy.copy(made)
     made["m"] = made.n + 1
     assert made.groupby("k").m.sum().compute().tolist() == [52, 72, 92] and list(other.columns) == ["k", "n"]
     assert len(seen) == 3
+    with pytest.warns(UserWarning, match="will get them again"):  # the results may have more columns than meta
+        assert not hasattr(made, "nothing")
 
 
 def test_objects_of_several_classes():

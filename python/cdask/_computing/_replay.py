@@ -132,6 +132,7 @@ def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
     probes = {guess: guess.probe for step in steps_up_to(last) for guess in step.guesses.values()
               if guess.probe and not guess.is_probed}
     if not all(guess.correction for guess in probes):
+        last.is_settled = True
         decide(probes, kwargs)
 
 
@@ -144,7 +145,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
     unconfirmed: Sequence[Guess] = ()
     has_settled, scheduler, npartitions = False, None, None
     while True:
-        earlier, call, is_built = step, function, False
+        earlier, call, is_built, _running.misfit = step, function, False, None
         try:
             if unconfirmed and step:
                 _running.call, step.is_settled = step, True
@@ -177,11 +178,11 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
         except Unprepared as need:
             unsettled, unconfirmed, scheduler, npartitions = need.steps, need.guesses, need.scheduler, need.npartitions
         except Exception as problem:
-            step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem)
+            step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem) or _running.misfit
             has_run = _running.has_computed and (is_built or step.is_provisional)
             if misfit:
                 misfit.is_final |= is_built and not step.is_repeatable
-                if not corrects(problem, step, seen):
+                if not corrects(misfit, step, seen):
                     raise
                 has_settled, unconfirmed = False, ()
             elif unconfirmed or isinstance(problem, TooDeepError):
@@ -192,7 +193,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
                 unsettled = () if falls_back(problem, weak) else steps_before(step)  # the call may accept the real types
             elif is_built or not falls_back(problem, seen):
-                if is_built and not has_run and isinstance(problem, AttributeError):  # hasattr() is a look
+                if is_built and not has_run:  # programs catch such errors, as hasattr() does
                     end_look()
                 raise
         function = call
@@ -238,7 +239,7 @@ def recorded(function: Callable, again: Callable | None = None, **options: Any) 
                     raise
             return attempted(function, recorder, args, kwargs, _running.call, seen)
         finally:
-            _running.call = _running.journal = None
+            _running.call = _running.journal = _running.misfit = None
             if (left := _running.observers) is not None:
                 _running.observers = None
                 for one in left.values():

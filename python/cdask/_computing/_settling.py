@@ -39,8 +39,8 @@ class Use(NamedTuple):
 
 
 class Unprepared(BaseException):
-    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. Before, the first
-    results of `steps` are to be computed on `scheduler`, and the checks of `guesses` for `npartitions`."""
+    """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. Before, the
+    first results of `steps` are to be computed on `scheduler`, and the checks of `guesses` for `npartitions`."""
 
     def __init__(self, scheduler: Any, steps: Sequence[Step] = (), guesses: Sequence[Guess] = (),
                  npartitions: int | None = None) -> None:

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from .._binding._lifetime import Handle
 from .._binding._warnings import advise
-from ._guessing import Guess
+from ._guessing import Guess, Misfit
 from ._journal import Journal
 from ._origins import (
     HELPERS,
@@ -51,6 +51,7 @@ class Running(threading.local):
     call: Any = None  # the outermost public call of this thread: a Step, or its arguments while none is needed
     is_replaying = False
     has_computed = False  # since the latest attempt or replay of a call began
+    misfit: Misfit | None = None  # of its latest computation
     journal: Journal | None = None  # of that call
     observers: dict[Any, Any] | None = None  # of its failed computation, by their Callback: a restart goes on telling them
 
@@ -325,10 +326,22 @@ def note(text: str) -> None:
         step.notes.append(text)
 
 
+def note_misfit(misfit: Misfit) -> None:
+    """A method may catch it while it tries one way of several, and then raise an error of its own."""
+    if is_recording():
+        _running.misfit = misfit
+
+
 def need_first_types() -> None:
     """Computations of the running call's result decide its weak guesses first."""
     if is_recording():
         _running.call.needs_first_types = True
+
+
+def ignore_types() -> None:
+    """Declares Recorder.ignores_types for the running call."""
+    if is_recording():
+        _running.call.ignores_types = True
 
 
 def show_index() -> None:
@@ -431,4 +444,4 @@ def outside_calls() -> Iterator[None]:
         yield
     finally:
         _running.call, _running.journal, _running.observers = outer
-        _running.has_computed = True
+        _running.has_computed, _running.misfit = True, None

@@ -574,7 +574,9 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
     def __getattr__(self, name):
         if name in (own := ATTRIBUTES.get(id(self), (None, ()))[1]):
             return own[name]
-        if not name.startswith("__") and not hasattr(type(self), name):  # merge(indicator=True) makes a column "_merge"
+        # merge(indicator=True) makes a column "_merge". Notebooks ask for other such names, for which no function may run.
+        if not name.startswith("__") and not hasattr(type(self), name) and (
+                not name.startswith("_") or name in _replay.snapshot(self)):
             try:  # cheaper than to look through the names of thousands of columns
                 return self[name]
             except KeyError as problem:

@@ -48,9 +48,9 @@ SHOWING_TYPES = frozenset("""describe dtype explain info select_dtypes tz _meta 
 SHOWING_LABELS = "columns", "__contains__", "__iter__"
 # See Recorder.ignores_types. A method that is missing here is right too, but may run a function whose column is not used.
 IGNORING_TYPES = frozenset("""add_prefix add_suffix astype clear_divisions columns concat copy drop drop_duplicates dropna fillna
-    get_partition groupby head index insert join merge nlargest nsmallest pop query rename rename_axis repartition replace resample
-    reset_index sample set_index shape shuffle size sort_index sort_values tail to_frame value_counts __delitem__ __getitem__
-    __setitem__""".split())
+    get_partition groupby head index insert join merge nlargest nsmallest pop query rename rename_axis repartition replace
+    resample reset_index sample set_index shape shuffle size sort_index sort_values tail to_frame value_counts __delitem__
+    __getitem__ __setitem__""".split())
 REDUCTIONS = frozenset("agg aggregate count first last max mean median min nunique std sum var".split())
 
 
@@ -73,7 +73,6 @@ def record_calls(module: dict[str, Any]) -> None:
                 setattr(owner, name, of_object(member, _replay.snapshot))  # which has no record, so that nothing is computed
             if name in SHOWING_TYPES:
                 setattr(owner, name, of_object(vars(owner)[name], _replay.with_real_types))
-    frame.__getattr__ = with_real_columns(frame.__getattr__)
     showing_labels["columns"] = showing_labels["columns"].setter(frame.columns.fset)
     for name, member in showing_labels.items():
         setattr(frame, name, of_object(member, with_real_labels))
@@ -142,19 +141,6 @@ def recorded_lookup(lookup: Callable) -> Callable:
             return lookup(self, name)
         found = (of_columns if isinstance(self, (AllWindows, GroupBy, GroupWindows, Rolling)) else of_accessor)(self, name)
         return found[0] if found else functools.partial(recorded_method(name), self)
-    return attribute
-
-
-def with_real_columns(lookup: Callable) -> Callable:
-    """__getattr__() that also finds the columns that were made of a function's index, of which `meta` says nothing."""
-    def attribute(self: Any, name: str) -> Any:
-        try:
-            return lookup(self, name)
-        except AttributeError:
-            if name.startswith("_") or not _replay.needs_record([self]) or not (origin := _replay.origin_of(self)) \
-                    or origin.step.guesses:
-                raise
-        return lookup(settled(self, Purpose.SHOW), name)
     return attribute
 
 

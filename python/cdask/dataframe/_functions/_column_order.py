@@ -34,7 +34,7 @@ class InOrder:
         if order == sorted(order):
             return made
         misfit = Misfit(f"the function returned the columns {list(made.columns)} for partition {number}, and "
-                        f"{list(example.columns)} were expected: pass meta= with all columns, and return these for each partition")
+                        f"{list(example.columns)} were expected: pass meta= with all columns, and always return these")
         misfit.key, misfit.is_news = self.key, False
         misfit.correction = self.known._replace(example=example.iloc[:, order], firsts=firsts)
         raise misfit
@@ -46,7 +46,7 @@ def has_open_order(guess: Guess, rows: Any) -> bool:
 
 
 def in_partition_order(call: _tasks.Call, guess: Guess, rows: Any) -> tuple[_tasks.Call, Any]:
-    """For the call of a Typed, which may itself reorder columns. Also returns the further lazy argument that the new call takes."""
+    """For the call of a Typed, which may itself reorder columns. Also returns the new call's last lazy argument."""
     typed: Any = call.function
     slots = tuple(map(_tasks.Slot, range(len(call.args) + 1)))
     typed.call = _tasks.Call(InOrder(typed.call, guess), slots, {}, True)

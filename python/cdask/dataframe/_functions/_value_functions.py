@@ -10,7 +10,10 @@ import numpy as np
 import pandas as pd
 
 from ... import _tasks
+from ..._computing._reliance import calls_python
+from ..._computing._steps import ignore_types, is_recording
 from ..._conversion import _axes
+from ..._support._pandas_versions import is_str
 from .._calls._gaps import for_function
 from .._calls._native import as_declared
 from .._calls._same_rows import columns_of, labelled
@@ -64,6 +67,9 @@ def type_of_rows(rows: Any) -> Any:
     common = common_type(for_function(rows)._types()) if rows._names() else None
     if common is None or not rows.columns.is_unique or rows.columns.nlevels > 1:
         raise Untranslatable("rows with these columns")
+    if is_recording() and any(is_str(of) and not calls_python(rows[label]._frame)
+                              for label, of in zip(rows._names(), rows._types(), strict=True)):
+        ignore_types()  # beside strings, the type of one field converts no other
     return common
 
 
