@@ -76,6 +76,8 @@ def series_meta(chain: Chain, name: str, dtype: Any) -> str:
 
 def frame_meta(chain: Chain, dtypes: dict[str, Any]) -> str:
     meta, names = chain.one(METAS), chain.some(list(dtypes), chain.one([1, 2]))
+    df = chain.plain["df"]
+    names = [name for name in names if name not in df or df[name].notna().any()]  # only a value can correct a type
     declared = {name: declared_type(chain, pd.api.types.pandas_dtype(dtype), meta if name in names else "right")
                 for name, dtype in dtypes.items()}
     return "" if meta == "none" else f", meta={declared}"
@@ -219,7 +221,7 @@ def draw_chain(chain: Chain) -> Program:
 
 def draw_call(chain: Chain) -> Program | None:
     call, kinds, data, _ = any_types.draw(int(chain.random.integers(2**31)))
-    if any_types.is_meant_otherwise(call, kinds):
+    if any_types.is_meant_otherwise(call, kinds) or "no objects" in kinds:  # a column without any value is a string column
         return None
     try:
         any_types.answer(call, data, pd)
