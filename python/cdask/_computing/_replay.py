@@ -101,6 +101,13 @@ def misfit_behind(problem: BaseException | None) -> Misfit | None:
     return None
 
 
+def misfit_before(problem: BaseException | None) -> Misfit | None:
+    """One that a method has caught and gone on from. An error in its handler, such as a failed rollback, ends the call."""
+    while problem is not None and problem is not _running.misfit:
+        problem = problem.__context__
+    return _running.misfit if problem is None else None
+
+
 def corrects(problem: Exception, step: Step | None, seen: set[Any]) -> bool:
     """Corrects the guess that has caused `problem`, if one has. Returns whether to make the call again."""
     misfit = misfit_behind(problem)
@@ -178,7 +185,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
         except Unprepared as need:
             unsettled, unconfirmed, scheduler, npartitions = need.steps, need.guesses, need.scheduler, need.npartitions
         except Exception as problem:
-            step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem) or _running.misfit
+            step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem) or misfit_before(problem)
             has_run = _running.has_computed and (is_built or step.is_provisional)
             if misfit:
                 misfit.is_final |= is_built and not step.is_repeatable
