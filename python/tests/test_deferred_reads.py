@@ -73,6 +73,8 @@ def through_sql(rows, folder):
 
 WAYS = {"persist": lambda rows, _: rows.persist().compute(), "processes": lambda rows, _: rows.compute(scheduler="processes"),
         "delayed": lambda rows, _: pd.concat(cdask.compute(*rows.to_delayed())), "parquet": through_parquet, "sql": through_sql,
+        "generator": lambda rows, _: dd.concat(one for one in [rows]).compute(),
+        "view": lambda rows, _: dd.concat({"a": rows}.values()).compute(),
         "assign": lambda rows, _: rows.to_frame().assign(y=lambda df: df.x).y.compute(),
         "function": lambda rows, _: rows.map_partitions(lambda part: part, meta=DATA[:0]).compute()}
 
@@ -131,8 +133,7 @@ def deferred_integers(folder):
 
 
 @pytest.mark.parametrize("later", [
-    lambda s: dd.concat(one for one in [s]), lambda s: dd.concat({"a": s}.values()), lambda s: dd.from_dask_array(s.values),
-    lambda s: cdask.delayed(lambda deep: deep[0][0][0][0][0][0])([[[[[[s]]]]]])])
+    lambda s: dd.from_dask_array(s.values), lambda s: cdask.delayed(lambda deep: deep[0][0][0][0][0][0])([[[[[[s]]]]]])])
 @pytest.mark.parametrize("name", ["explode", "to_numeric"])
 def test_a_call_that_cannot_be_replayed_gets_the_real_type(tmp_path, name, later):
     made, expected = logged_chain(name, tmp_path / "calls")

@@ -61,12 +61,13 @@ def unknown_categories(note, name):
     return dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:1])[name].astype("category")
 
 
-@pytest.mark.parametrize("use", [lambda one: dd.concat(each for each in [one]), lambda one: dd.concat({0: one}.values()),
-                                 lambda one: cdask.delayed(lambda given: given["a"])(collections.OrderedDict(a=one))])
-def test_a_deferred_step_is_not_lost_in_a_container(note, use):
+def test_a_deferred_step_is_not_lost_in_a_container(note):
     found, expected = (one.cat.set_categories([7, 8]) for one in (unknown_categories(note, "key"), DATA.key.astype("category")))
+    joined = [dd.concat(each for each in [found]), dd.concat({0: found}.values())]
     with pytest.warns(UserWarning, match="will get them again"):
-        pd.testing.assert_series_equal(use(found).compute(), expected)
+        taken = cdask.delayed(lambda given: given["a"])(collections.OrderedDict(a=found))
+    for one in (*joined, taken):
+        pd.testing.assert_series_equal(one.compute(), expected)
 
 
 @pytest.mark.filterwarnings("ignore:a type was needed")

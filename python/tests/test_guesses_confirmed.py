@@ -2,6 +2,7 @@
 import itertools
 import threading
 
+import dask
 import numpy as np
 import pandas as pd
 import pyarrow as pa
@@ -44,6 +45,7 @@ COUNTS = {"len": lambda rows, _: len(rows), "groups": lambda rows, _: rows.group
           "tuples": lambda rows, _: len(list(rows.itertuples())), "head": lambda rows, _: len(rows.head(99, npartitions=-1)),
           "partitions": lambda rows, _: sum(map(len, rows.partitions)), "set_index": lambda rows, _: len(rows.set_index("id")),
           "delayed": lambda rows, _: sum(map(len, cdask.compute(*rows.to_delayed()))),
+          "generator": lambda rows, _: len(dd.concat(one[["id"]] for one in [rows])),
           "processes": lambda rows, _: len(rows.compute(scheduler="processes")),
           "dask": lambda rows, _: len(rows.to_dask().compute(scheduler="sync"))}
 
@@ -70,7 +72,7 @@ def test_a_cluster_confirms_guesses_too():
 def test_a_confirmation_repeats_no_call_and_serves_one_computation():
     first, second = Function(int), Function(str)
     rows = with_column(first, "int64")
-    made = rows.assign(v=rows.w.apply(second, meta=("v", object))).explode("v").w
+    made = rows.assign(v=rows.w.apply(second, meta=("v", object))).explode("v").loc[0:].w
     assert made.compute().tolist() == sorted(first.ids) == sorted(second.ids) == IDS
     second.function = late_list
     assert len(made) == 14
@@ -79,6 +81,36 @@ def test_a_confirmation_repeats_no_call_and_serves_one_computation():
 def test_head_confirms_only_its_partition():
     assert list(with_column(function := Function(str)).select_dtypes("number").head(2)) == ["id", "key"]
     assert function.ids == IDS[:4]
+
+
+def test_a_loop_over_partitions_confirms_a_guess_once():
+    parts = with_column(function := Function(str)).explode("w").id.to_delayed()
+    assert [number for part in parts for number in part.compute()] == sorted(function.ids) == IDS
+
+
+def test_a_step_that_confirms_a_guess_while_it_is_built_warns():
+    with pytest.warns(UserWarning, match="will get them again"):
+        with_column(Function(str)).explode("w").set_index("id")
+
+
+def test_each_computation_reads_categories_anew():
+    codes = with_column(function := Function(lambda _: "a")).w.astype("category").cat.codes
+    assert codes.head(1).tolist() == [0]
+    function.function = str
+    assert codes.compute().tolist() == list(range(len(IDS)))
+
+
+@pytest.mark.parametrize("write", [lambda rows, path: rows.to_parquet(path, append=True, write_index=False, compute=False),
+                                   lambda rows, path: rows.to_csv(path / "*.csv", mode="a", compute=False)])
+def test_a_lazy_append_of_a_lazy_operand_stays_the_same_append(write, tmp_path):
+    rows, sizes = with_column(Function(int), "int64")[["w"]], []
+    for total in (sum(IDS), rows.sum().sum()):
+        append = write(rows / total, path := tmp_path / str(len(sizes)))
+        for _ in range(2):
+            dask.compute(append, scheduler="sync")
+            cdask.persist(append)
+        sizes.append(sum(one.stat().st_size for one in path.glob("[!._]*")))
+    assert sizes[0] == sizes[1] > 0
 
 
 def test_a_new_method_is_safe_without_being_listed(monkeypatch):
@@ -94,6 +126,8 @@ USES = {"dropna": lambda df: df.dropna().id, "query": lambda df: df.query("w == 
         "other kind": lambda df: df[df.w != "a"].id, "distinct": lambda df: df.drop_duplicates("w").id,
         "replace": lambda df: df[df.replace(0.5, 2).w == 2].id, "fillna": lambda df: df[df.fillna({"w": 2}).w == 2].id,
         "groups": lambda df: df.groupby("key").count().w, "by position": lambda df: df.groupby("key").sum(True).sum(),
+        "eval": lambda df: df.eval("w == 2"), "duplicated": lambda df: df.duplicated("w"), "notna": lambda df: df.notna().w,
+        "isin of a dataframe": lambda df: df.isin([0.5]).w, "round": lambda df: df[["w"]].round().ffill().w,
         "select_dtypes": lambda df: df.select_dtypes("float").count(), "series": lambda df: df.w.explode().index.to_series()}
 
 
@@ -144,7 +178,7 @@ def test_a_look_changes_no_later_result(look, before, after, later):
 
 
 def test_labels_and_completion_call_no_function():
-    rows = with_column(function := Function(str)).assign(w=lambda df: dd.to_numeric(df.w)).round().reset_index()
+    rows = with_column(function := Function(str)).assign(w=lambda df: dd.to_numeric(df.w)).explode("key").reset_index()
     assert list(rows.columns) == list(iter(rows)) == ["index", *DATA, "w"] and "w" in rows and "w" in dir(rows)
     assert "sum" in dir(rows.w) and rows.index.name is None and list(rows.groupby("key")[["w"]].sum().columns) == ["w"]
     assert not function.ids

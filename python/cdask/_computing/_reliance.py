@@ -40,3 +40,9 @@ def relied_on(inputs: Sequence[Any], outputs: Sequence[Any]) -> list[Any]:
     given = [frame for one in inputs for frame in frames_of(one) if calls_python(frame)]
     made = [frame for one in outputs if is_lazy(one) for frame in frames_of(one)] if given else []
     return [frame for frame in given if not all(is_computed_from(one, frame) for one in made)]
+
+
+def has_fewer_partitions(inputs: Sequence[Any], outputs: Sequence[Any]) -> bool:
+    given, made = (max((_abi.dk_frame_npartitions(frame) for one in things for frame in frames_of(one)), default=0)
+                   for things in (inputs, outputs))
+    return bool(made < given)

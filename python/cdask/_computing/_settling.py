@@ -108,7 +108,7 @@ def unconfirmed_guesses(last: Step, use: Use) -> list[Guess]:
     if not relying:
         return []
     # A loop over partitions must not run a function on all of them each time.
-    is_whole = use.purpose is Purpose.COMPUTE and not any(step.takes_part for step in steps)
+    is_whole = use.purpose is Purpose.COMPUTE and not any(step.drops_partitions for step in steps)
     guesses = [guess for step in steps_up_to(*relying, skips_persisted=True) for guess in step.guesses.values()
                if guess.confirm and guess.key not in journal().confirmed and (is_whole or not guess.is_confirmed)]
     pruned = set(guesses).difference(use.checked_by(use.frames, guesses))
@@ -134,18 +134,19 @@ def defers_reading() -> bool:
     return False
 
 
-def defers_value(argument: Any) -> bool:
-    """The same for a call that needs the value of a lazy argument. One that no function makes is computed at once.
-    Otherwise each computation gets the value anew, as in Dask."""
-    if not is_recording():
-        return False
-    step = _running.call
-    if (step.has_value or origin_of(argument) is not None) and defers_reading():
-        step.has_value = True
+def defers_values() -> bool:
+    """The same for a call that puts the values of these rows into its expression. Each computation reads them anew."""
+    if defers_reading():
+        _running.call.has_value = True
         return True
-    if step.has_value:
-        step.read_by = journal().name
+    if is_recording() and _running.call.has_value:
+        _running.call.read_by = journal().name
     return False
+
+
+def defers_value(argument: Any) -> bool:
+    """The same for the value of a lazy argument. One that no function makes is computed at once."""
+    return (origin_of(argument) is not None or is_recording() and _running.call.has_value) and defers_values()
 
 
 def end_deferrals(last: Step) -> None:

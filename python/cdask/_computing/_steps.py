@@ -38,7 +38,7 @@ from ._origins import (
     types_of,
     with_state,
 )
-from ._reliance import relied_on
+from ._reliance import has_fewer_partitions, relied_on
 
 REPEATS = "The results so far could not all be kept, so functions are now called twice for some partitions"
 EARLY = ("a type was needed before the computation, so a function has run on real rows and will get them again. Pass each "
@@ -97,10 +97,11 @@ class Step:
         self.version, self.checked, self.is_stale, self.is_repeatable = 0, Guess.corrections, False, True
         self.ignores_types = ignores(args, kwargs) if callable(ignores := recorder.ignores_types) else ignores
         self.relied_on: list[Any] = []  # expressions (_reliance.py)
+        self.drops_partitions = False  # so a loop may compute the results of many such steps
         self.may_relabel = False  # whether other types might give its result other columns
         self.needs_first_types = False  # its result goes to calls that a restart cannot repeat
         self.shows_index = False  # it makes columns of the index
-        self.has_value = False  # its expression has the value of a lazy argument
+        self.has_value = False  # its expression has values that a function has made, such as categories
         self.read_by: str | None = None  # the journal of the call whose rows it was built from, if these serve no other
         self.takes_part = recorder.takes_part or bool(args) and type(args[0]) in HOLDERS
         self.is_in_place = kwargs.get("inplace") is True
@@ -145,9 +146,13 @@ class Step:
         handles = [handle_of(one.thing) for one in self.inputs]
         is_changed = [handle_of(thing) is not handle or self.is_in_place and thing is given[0]
                       for thing, handle in zip(given, handles, strict=True)]
-        if not recorder.futures_of and (outputs_in(made) or any(is_changed)):
+        if _running.journal and not recorder.futures_of and (outputs_in(made) or any(is_changed)):
+            _running.journal.is_early |= bool(_running.journal.confirmed)
             warn_of_early_rows()
         self.note_reliance([*itertools.compress(given, is_changed), *outputs_in(made)])
+        if any(map(commits, outputs_in(made))):  # built anew, an append would not know the receipt of its earlier run
+            for step in steps_before(self):
+                step.has_value = False
         were_changed = {id(thing): is_so for thing, is_so in zip(given, is_changed, strict=True)}
 
         def own(thing: Any) -> Any:
@@ -166,9 +171,10 @@ class Step:
         return made
 
     def note_reliance(self, outputs: list[Any]) -> None:
+        inputs = [one.thing for one in self.inputs if one.origin]
+        self.drops_partitions = self.needs_first_types or self.takes_part and has_fewer_partitions(inputs, outputs)
         if self.ignores_types:
             return
-        inputs = [one.thing for one in self.inputs if one.origin]
         self.relied_on = relied_on(inputs, outputs)
         if self.is_provisional and "meta" not in self.arguments[1]:
             self.may_relabel = "numeric_only" in self.arguments[1] or any(

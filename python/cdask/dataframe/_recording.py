@@ -6,8 +6,10 @@ import inspect
 import re
 import sys
 from collections import ChainMap
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
+
+import numpy as np
 
 from .._binding._lifetime import Lazy
 from .._computing import _replay
@@ -47,10 +49,11 @@ SHOWING_TYPES = frozenset("""describe dtype explain info select_dtypes tz _meta 
 # These show only the labels of a dataframe's columns.
 SHOWING_LABELS = "columns", "__contains__", "__iter__"
 # See Recorder.ignores_types. A method that is missing here is right too, but may run a function whose column is not used.
-IGNORING_TYPES = frozenset("""add_prefix add_suffix astype clear_divisions columns concat copy drop drop_duplicates dropna fillna
-    get_partition groupby head index insert join merge nlargest nsmallest pop query rename rename_axis repartition replace
-    resample reset_index sample set_index shape shuffle size sort_index sort_values tail to_frame value_counts __delitem__
-    __getitem__ __setitem__""".split())
+IGNORING_TYPES = frozenset("""abs add_prefix add_suffix astype bfill clear_divisions clip columns concat copy cummax cummin
+    cumprod cumsum diff drop drop_duplicates dropna duplicated eval ffill fillna get_partition groupby head index insert isin
+    isna isnull join mask merge merge_asof nlargest notna notnull nsmallest pop query random_split rename rename_axis
+    repartition replace resample reset_index round sample set_index shape shift shuffle size sort_index sort_values tail
+    to_frame value_counts where __delitem__ __getitem__ __setitem__""".split())
 REDUCTIONS = frozenset("agg aggregate count first last max mean median min nunique std sum var".split())
 
 
@@ -76,6 +79,7 @@ def record_calls(module: dict[str, Any]) -> None:
     showing_labels["columns"] = showing_labels["columns"].setter(frame.columns.fset)
     for name, member in showing_labels.items():
         setattr(frame, name, of_object(member, with_real_labels))
+    frame.columns = of_object(frame.columns, functools.partial(with_results_if, has_index_as_column))
     frame.dtypes = of_object(frame.dtypes, functools.partial(with_results_if, has_open_column))
     index.dtype = of_object(index.dtype, functools.partial(with_results_if, lambda steps: True))
     index.name = of_object(index.name, functools.partial(with_results_if, has_open_index))
@@ -83,7 +87,8 @@ def record_calls(module: dict[str, Any]) -> None:
         function = module[name]
         if inspect.isfunction(function) and function.__module__.startswith(__package__) and not name.startswith(
                 ("assert_", "from_", "read_")):
-            module[name] = _replay.recorded(function, ignores_types=ignores_types(name))
+            module[name] = _replay.recorded(function, ignores_types=ignores_types(name),
+                                            prepare=with_plain_containers if name == "concat" else None)
             module[name].__module__ = module["__name__"]  # where pickle finds it
 
 
@@ -112,10 +117,7 @@ def with_results_if(is_open: Callable[[list[_replay.Step]], bool], thing: Any) -
 
 
 def with_real_labels(rows: Any) -> Any:
-    steps = steps_of(rows)
-    if has_index_as_column(steps):
-        return settled(rows, Purpose.SHOW)
-    return _replay.with_real_types(rows) if any(step.may_relabel for step in steps) else rows
+    return _replay.with_real_types(rows) if any(step.may_relabel for step in steps_of(rows)) else rows
 
 
 def of_object(member: Any, shown: Callable[[Any], Any]) -> Any:
@@ -152,7 +154,7 @@ def with_subclasses(*kinds: type) -> Iterator[type]:
 
 def takes_all_columns(args: tuple, kwargs: dict[str, Any]) -> bool:
     """Of a reduction, whose `numeric_only` may also be passed by position."""
-    return not kwargs.get("numeric_only") and not any(one is True for one in args)
+    return not kwargs.get("numeric_only") and not any(isinstance(one, (int, np.generic)) and one for one in args)
 
 
 def ignores_types(name: str) -> bool | Callable[[tuple, dict[str, Any]], bool]:
@@ -213,6 +215,15 @@ def with_lists(args: tuple, kwargs: dict[str, Any]) -> Arguments:
     def listed(one: Any) -> Any:
         return list(one) if isinstance(one, Iterator) else one
     return tuple(map(listed, args)), {key: listed(one) for key, one in kwargs.items()}
+
+
+def with_plain_containers(args: tuple, kwargs: dict[str, Any]) -> Arguments:
+    """Of concat(). A record finds lazy objects only in lists, tuples and dicts."""
+    def plain(one: Any) -> Any:
+        if isinstance(one, (Lazy, str)) or not isinstance(one, Iterable) or hasattr(one, "ndim"):
+            return one
+        return dict(one) if isinstance(one, Mapping) else list(one)
+    return (*map(plain, args[:1]), *args[1:]), {key: plain(one) if key == "dfs" else one for key, one in kwargs.items()}
 
 
 class Remembered:

@@ -120,8 +120,9 @@ class Completing:
         misfit = _replay.Misfit(
             f"the function returned the columns {labels_of(made)}, and meta has {labels_of(meta)}: correct meta" if is_news else
             f"the function returned types that meta leaves open: pass meta={as_argument(example)} as an example with its index")
-        firsts: Any = {} if not has_shape or getattr(self.complete, "func", None) is with_real_labels else None
-        misfit.key, misfit.is_news, misfit.correction = self.key, is_news, Correction(example, firsts=firsts)
+        misfit.key, misfit.is_news, misfit.correction = self.key, is_news, Correction(example)
+        if example.ndim == 2 and (not has_shape or getattr(self.complete, "func", None) is with_real_labels):
+            misfit.correction = Correction(example, has_real_shape=True, firsts={})
         if has_shape and any(map(is_unknown, columns_of(meta))):  # other partitions may have strings
             columns = [any_objects() if is_unknown(declared) else two_of(real)
                        for real, declared in zip(columns_of(example), columns_of(meta), strict=True)]

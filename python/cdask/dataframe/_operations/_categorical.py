@@ -8,7 +8,8 @@ import pandas as pd
 from ... import _abi
 from ..._binding._ignored import warn_of_unused
 from ..._computing._collections import compute
-from ..._computing._replay import defers_reading, recorded, require_real_types
+from ..._computing._replay import recorded, require_real_types
+from ..._computing._settling import defers_values
 from ..._conversion._dtypes import knows_categories
 from ..._conversion._retyping import with_categories
 from ..._support._absent import missing
@@ -71,7 +72,7 @@ class Categories:
     @property
     def codes(self) -> Series:
         """The integer code of each value's category, or -1 for a missing value."""
-        is_deferred = not knows_categories(self._series.dtype) and defers_reading()
+        is_deferred = not knows_categories(self._series.dtype) and defers_values()
         categories = pd.Index([]) if is_deferred else self.categories
         keys = pd.Categorical.from_codes([*range(len(categories)), -1], categories)  # type: ignore[arg-type]
         return looked_up(self._series, keys, keys.codes).rename(None)  # type: ignore[no-any-return]
@@ -131,7 +132,7 @@ class Categories:
         if not knows_categories(self._series.dtype):
             if name in ("add_categories", "remove_categories"):
                 require_real_types()  # programs catch the ValueError for a category that is present or absent
-            if defers_reading():
+            if defers_values():
                 return self._series
         categories = self.categories
         example = pd.Series(pd.Categorical(categories[[0, 0]] if len(categories) else [None, None], categories, self.ordered),
