@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from .._binding._warnings import advise
 from ._guessing import Guess, Misfit, Probe, decide
-from ._origins import has_effects, origin_of
+from ._origins import commits, has_effects, origin_of
 from ._steps import (
     REPEATS,
     Step,
@@ -57,6 +57,13 @@ def notice_changes(last: Step, computes: bool) -> bool:
         step.guesses, step.watched, step.is_stale, step.read_by = {}, [], True, None
         Guess.corrections += 1
     return bool(outdated)
+
+
+def keep_expressions(last: Step) -> None:
+    """For a lazy write that is about to run. Built anew, an append would not know its receipt, and would add its rows again."""
+    journal().retyped.clear()
+    for step in steps_before(last):
+        step.has_value, step.read_by = False, None
 
 
 def end_look() -> None:
@@ -178,10 +185,13 @@ def prepare(settles: bool = False, scheduler: Any = None, use: Use | None = None
     step = _running.call
     if not is_recording() or _running.is_replaying or step.is_settled:
         return
-    if notice_changes(step, use is None or use.purpose is Purpose.COMPUTE):
+    writes = any(commits(one.thing) for one in step.inputs)
+    if notice_changes(step, writes or use is None or use.purpose is Purpose.COMPUTE):
         journal().scheduler = scheduler
         raise Unprepared(scheduler)
     require_real_types(scheduler)
+    if writes:
+        keep_expressions(step)
     if probes := probes_before_calls(step):
         step.is_settled = True
         decide(probes, {"scheduler": scheduler})

@@ -150,9 +150,6 @@ class Step:
             _running.journal.is_early |= bool(_running.journal.confirmed)
             warn_of_early_rows()
         self.note_reliance([*itertools.compress(given, is_changed), *outputs_in(made)])
-        if any(map(commits, outputs_in(made))):  # built anew, an append would not know the receipt of its earlier run
-            for step in steps_before(self):
-                step.has_value = False
         were_changed = {id(thing): is_so for thing, is_so in zip(given, is_changed, strict=True)}
 
         def own(thing: Any) -> Any:
