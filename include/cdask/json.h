@@ -16,7 +16,9 @@ typedef struct dk_json_options {
     size_t ndtype; /* length of `dtype` */
     /* Bytes per partition. 0: min(64 MB, memory / cores / 10); -1: one partition per file. */
     int64_t blocksize;
-    /* Bytes to look at in the first, the middle and the last file for names and types; 0: 1 MiB. */
+    /* Bytes to look at in the first, the middle and the last file for names and types; 0: 1 MiB.
+     * From 1 MiB on, up to 256 times as many bytes of all files are checked for further keys and
+     * wider types (docs/reference/formats.md). */
     int64_t sample;
     const char *compression; /* as in dk_csv_options */
     dk_type date_type;       /* of columns that are found to be dates; 0: DK_TIMESTAMP */

@@ -1,4 +1,5 @@
-/* Names and types, from a sample.   Source: pandas.read_json. */
+/* Names and types, from a sample. Columns that check.h finds missing or of the wrong type are
+ * inferred again from all checked lines.   Source: pandas.read_json. */
 #include <math.h>
 #include <string.h>
 
@@ -8,11 +9,10 @@
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/types.h"
 #include "io/csv/error.h"
+#include "io/json/check.h"
 #include "io/json/logical.h"
 #include "io/json/nested.h"
 #include "platform/libc.h"
-
-#define DEFAULT_SAMPLE (1024 * 1024)
 
 /* What the values of a column have shown so far. */
 struct seen {
@@ -29,9 +29,10 @@ struct seen {
     bool has_fraction; /* a number is not whole, or a date has more than six decimals */
     bool has_point;    /* a number is written with a point or an exponent */
     bool has_negative;
-    bool has_far;  /* a date is outside the range of nanoseconds */
-    bool is_large; /* a whole number does not fit into int64 */
-    bool is_huge;  /* nor into uint64 */
+    bool has_far;      /* a date is outside the range of nanoseconds */
+    bool is_large;     /* a whole number does not fit into int64 */
+    bool is_huge;      /* nor into uint64 */
+    bool is_confirmed; /* all checked lines fit the type of the sample */
     double greatest;
     struct nested_type tree; /* if the options ask for it */
 };
@@ -41,6 +42,8 @@ struct inference {
     struct vector columns; /* struct seen */
     struct text name;
     size_t nlines;
+    int32_t nwhole; /* files that the sample has to their end */
+    enum json_access access;
     bool finds_nested;
 };
 
@@ -136,9 +139,10 @@ static void see_value(struct seen *seen, const struct json_value *value)
 
 _Static_assert(NESTED_DEPTH_MAX == 60, "a message names it");
 
-static dk_status see_line(struct inference *inference, const struct csv_file *file,
-                          const struct json_reader *reader, struct json_line *line, dk_error *err)
+/* An invalid line has a fault afterwards.   Errors: DK_ENOMEM. */
+static dk_status see_line(void *self, struct json_line *line)
 {
+    struct inference *inference = self;
     struct json_value name, value;
     size_t next = 0;
     inference->nlines++;
@@ -152,21 +156,34 @@ static dk_status see_line(struct inference *inference, const struct csv_file *fi
                 "the preceding name contains a NUL character, which a column name cannot have";
         else if (!text_is_utf8(inference->name.data, inference->name.length))
             line->fault = "the name before this is not a valid UTF-8 string";
+        if (line->fault)
+            break;
         struct seen *seen = find_column(inference, &next);
         if (!seen)
-            return error_nomem(err);
+            return DK_ENOMEM;
+        if (seen->is_confirmed)
+            continue;
         see_value(seen, &value);
         dk_status status = inference->finds_nested
                                ? json_see_nested(&inference->source->arena, &seen->tree, &value)
                                : DK_OK;
         if (status == DK_ENOMEM)
-            return error_nomem(err);
+            return status;
         if (status != DK_OK)
             line->fault = status == DK_ENOTSUP
                               ? "the value before this is nested more than 60 levels deep: read it "
                                 "as a string"
                               : "the array or object before this is not valid JSON";
     }
+    return inference->name.failed ? DK_ENOMEM : DK_OK;
+}
+
+static dk_status see_sampled_line(struct inference *inference, const struct csv_file *file,
+                                  const struct json_reader *reader, struct json_line *line,
+                                  dk_error *err)
+{
+    if (see_line(inference, line) != DK_OK)
+        return error_nomem(err);
     if (!line->fault)
         return DK_OK;
     return csv_error_at(err, DK_EPARSE, inference->source->files, file,
@@ -186,12 +203,17 @@ static dk_status see_file(struct inference *inference, int32_t number, int64_t s
     while (status == DK_OK && has_more && reader.offset + (int64_t)reader.at < sample) {
         has_more = json_reader_next(&reader, &line);
         if (has_more) {
-            status = see_line(inference, file, &reader, &line, err);
+            status = see_sampled_line(inference, file, &reader, &line, err);
         } else if (!reader.at_end) {
             status = json_reader_fill(&reader, err);
             has_more = true;
         }
     }
+    enum json_access access = file->remote                        ? JSON_REMOTE
+                              : csv_input_is_plain(&reader.input) ? JSON_PLAIN
+                                                                  : JSON_COMPRESSED;
+    inference->access = access > inference->access ? access : inference->access;
+    inference->nwhole += !has_more;
     json_reader_close(&reader);
     return status;
 }
@@ -276,6 +298,7 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
                               const dk_json_options *options, dk_error *err)
 {
     const struct seen *all = seen->data;
+    const struct json_column *sampled = source->columns;
     struct json_column *columns = arena_calloc(&source->arena, seen->count * sizeof(*columns));
     if (!columns)
         return error_nomem(err);
@@ -285,7 +308,9 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
         columns[i].name = all[i].name;
         choose_type(&columns[i], &all[i], options->date_type);
         columns[i].has_sampled_nulls =
-            type_is_integer(columns[i].type) && all[i].nnumbers + all[i].nbools < nlines;
+            all[i].is_confirmed
+                ? sampled[i].has_sampled_nulls
+                : type_is_integer(columns[i].type) && all[i].nnumbers + all[i].nbools < nlines;
         if (nested_is_leaf(&all[i].tree))
             continue;
         columns[i].type = CONTAINER_TYPE;
@@ -304,11 +329,50 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
     return DK_OK;
 }
 
+/* ---- beyond the sample ---- */
+
+static dk_status see_checked_lines(struct inference *inference, struct json_check *check,
+                                   int64_t sample)
+{
+    struct seen *all = inference->columns.data;
+    size_t count = inference->columns.count;
+    for (size_t i = 0; i < count; i++) {
+        bool is_empty = !all[i].nnumbers && !all[i].nbools && !all[i].ntexts && !all[i].has_nested;
+        check->columns[i].tree = &all[i].tree;
+        check->columns[i].fits_only_null = is_empty && is_name_of_dates(all[i].name);
+    }
+    DK_TRY(json_check_run(check, inference->access, sample));
+    for (size_t i = 0; i < count; i++)
+        all[i].is_confirmed = !check->columns[i].has_misfit;
+    const struct json_range *ranges = check->ranges.data;
+    for (size_t i = 0; check->has_failed && i < check->ranges.count; i++)
+        DK_TRY(json_range_visit(inference->source->files, &ranges[i], see_line, inference));
+    return DK_OK;
+}
+
+static dk_status correct_columns(struct inference *inference, const dk_json_options *options,
+                                 int64_t sample, dk_error *err)
+{
+    struct json_source *source = inference->source;
+    size_t nbytes = inference->columns.count * sizeof(struct json_checked_column);
+    struct json_check check = {.source = source, .columns = memory_calloc(source->memory, nbytes)};
+    vector_init(&check.ranges, source->memory, sizeof(struct json_range));
+    dk_status status = check.columns ? see_checked_lines(inference, &check, sample) : DK_ENOMEM;
+    vector_deinit(&check.ranges);
+    memory_free(source->memory, check.columns, nbytes);
+    if (status != DK_OK)
+        return status == DK_ENOMEM ? error_nomem(err)
+                                   : error_set(err, status, "read_json was cancelled");
+    if (!check.has_failed)
+        return DK_OK;
+    return make_columns(source, &inference->columns, inference->nlines, options, err);
+}
+
 dk_status json_infer(struct json_source *source, const dk_json_options *options, dk_error *err)
 {
     int32_t nfiles = source->files->nfiles;
     const int32_t looked_at[] = {0, nfiles / 2, nfiles - 1};
-    int64_t sample = options->sample ? options->sample : DEFAULT_SAMPLE;
+    int64_t sample = options->sample ? options->sample : JSON_DEFAULT_SAMPLE;
     struct inference inference = {.source = source, .finds_nested = options->nested != 0};
     vector_init(&inference.columns, source->memory, sizeof(struct seen));
     text_init(&inference.name, source->memory);
@@ -319,6 +383,8 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
     }
     if (status == DK_OK)
         status = make_columns(source, &inference.columns, inference.nlines, options, err);
+    if (status == DK_OK && sample >= JSON_DEFAULT_SAMPLE && inference.nwhole < nfiles)
+        status = correct_columns(&inference, options, sample, err);
     text_deinit(&inference.name);
     vector_deinit(&inference.columns);
     return status;

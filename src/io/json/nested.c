@@ -145,6 +145,26 @@ dk_status json_see_nested(struct arena *arena, struct nested_type *type,
     return status;
 }
 
+bool json_fits_nested(const struct nested_type *type, const struct json_value *value,
+                      struct text *scratch)
+{
+    enum nested_kind kind = kind_of(value);
+    struct json_line inside = inside_of(value);
+    struct json_value name, item;
+    if (kind == NESTED_NULL)
+        return true;
+    if (common_kind(type->kind, kind) != type->kind)
+        return false;
+    while (type->kind == NESTED_LIST && json_list_next(&inside, &item))
+        if (!json_fits_nested(type->children, &item, scratch))
+            return false;
+    for (int32_t at = 0; type->kind == NESTED_STRUCT && json_line_next(&inside, &name, &item); at++)
+        if (find_field(type, &name, at, scratch, &at) != DK_OK || at < 0 ||
+            !json_fits_nested(&type->children[at], &item, scratch))
+            return false;
+    return type->kind != NESTED_UINT64 || *value->text != '-';
+}
+
 /* ---- values ---- */
 
 /* The values of one node of the type. */

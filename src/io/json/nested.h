@@ -11,6 +11,10 @@
 dk_status json_see_nested(struct arena *arena, struct nested_type *type,
                           const struct json_value *value) DK_NODISCARD;
 
+/* Whether `type` holds the value with all its fields. `scratch` fails if memory runs out. */
+bool json_fits_nested(const struct nested_type *type, const struct json_value *value,
+                      struct text *scratch);
+
 /* No text: there is none. */
 struct json_faults {
     struct json_value misfit;  /* the first value that is not of its type, */

@@ -42,7 +42,7 @@ struct json_reader {
     bool at_end;
 };
 
-/* What csv_float_fast() may look at behind a number. */
+/* What csv_float_fast() and json_split() may look at behind a line. */
 #define JSON_SLACK 8
 
 /* Opens the file for the lines that begin after `offset` (0: from the first one), up to `end`. */
@@ -83,6 +83,8 @@ bool json_read_uint(const struct json_value *value, uint64_t *out);
 bool json_read_float(const struct json_value *value, double *out);
 /* Whether it is a date that begins with the year, or a number of units since 1970. */
 bool json_read_time(const struct json_value *value, int64_t unit_ns, int64_t *out_ns);
+/* Whether a column of bools, numbers or timestamps takes a value that is not null. */
+bool json_fits(const struct json_column *column, const struct json_value *value);
 /* Converts the values `values[rows[i] * stride]` (`rows` NULL: all). `*fault` is the first row with
  * a value that is not of the column's type; -1: none.   Errors: DK_ENOMEM. */
 dk_status json_convert(const struct json_column *column, const struct json_value *values,

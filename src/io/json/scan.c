@@ -2,9 +2,10 @@
  * what was found. */
 #include "io/json/scan.h"
 
-#include <string.h>
+#include <stdio.h>
 
 #include "base/warnings.h"
+#include "column/kernels/strings/words.h"
 #include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/types.h"
@@ -13,23 +14,25 @@
 #include "io/csv/read_ahead.h"
 #include "io/json/logical.h"
 #include "io/json/nested.h"
+#include "io/json/splitter.h"
 
 /* Values that a batch has at most, whatever the number of columns: they should stay in the cache.
  */
 #define VALUES_MAX (1 << 17)
+/* Later in a file, a warning names no line: each block would read all bytes before it again. */
+#define COUNTED_NBYTES_MAX (1 << 30)
 
 struct json_scan {
     const struct json_source *source; /* borrowed */
     const struct csv_file *file;
     int32_t ncolumns;
     const int32_t *columns;
-    int32_t *places; /* of each column of the source among those asked for; -1: it is not */
+    struct json_splitter splitter;
     struct json_reader reader;
     size_t nrows_max;
     struct json_value *values; /* row by row, those asked for */
     int64_t *offsets;          /* of the rows, in the decoded file */
-    struct text name;
-    bool has_told; /* of a column that is not known */
+    bool has_told;             /* of a column that is not known */
 };
 
 static dk_status allocate(struct json_scan *scan)
@@ -39,10 +42,9 @@ static dk_status allocate(struct json_scan *scan)
     scan->nrows_max = VALUES_MAX / width > 16 ? VALUES_MAX / width : 16;
     if (scan->nrows_max > 16384)
         scan->nrows_max = 16384;
-    scan->places = memory_alloc(memory, (size_t)scan->source->ncolumns * sizeof(*scan->places));
     scan->values = memory_alloc(memory, scan->nrows_max * width * sizeof(*scan->values));
     scan->offsets = memory_alloc(memory, scan->nrows_max * sizeof(*scan->offsets));
-    return scan->places && scan->values && scan->offsets ? DK_OK : DK_ENOMEM;
+    return scan->values && scan->offsets ? DK_OK : DK_ENOMEM;
 }
 
 static dk_status start(struct json_scan *scan, int32_t partition, const int32_t *columns,
@@ -50,12 +52,9 @@ static dk_status start(struct json_scan *scan, int32_t partition, const int32_t 
 {
     const struct csv_source *files = scan->source->files;
     const struct csv_block *block = &files->blocks[partition];
-    if (allocate(scan) != DK_OK)
+    if (json_splitter_init(&scan->splitter, scan->source, columns, scan->ncolumns) != DK_OK ||
+        allocate(scan) != DK_OK)
         return error_nomem(err);
-    for (int32_t i = 0; i < scan->source->ncolumns; i++)
-        scan->places[i] = -1;
-    for (int32_t i = 0; i < scan->ncolumns; i++)
-        scan->places[columns[i]] = i;
     scan->file = &files->files[block->file];
     csv_blocks_prefetch(files, partition);
     return json_reader_open(&scan->reader, files, scan->file, block->begin, block->end, err);
@@ -73,7 +72,6 @@ dk_status json_scan_open(struct memory *memory, const struct source *self, int32
     scan->source = source;
     scan->ncolumns = ncolumns;
     scan->columns = columns;
-    text_init(&scan->name, source->memory);
     dk_status status = start(scan, partition, columns, err);
     if (status == DK_OK)
         *out = (struct source_scan *)scan;
@@ -88,8 +86,7 @@ void json_scan_close(struct source_scan *self)
     struct memory *memory = scan->source->memory;
     size_t width = scan->ncolumns ? (size_t)scan->ncolumns : 1;
     json_reader_close(&scan->reader);
-    text_deinit(&scan->name);
-    memory_free(memory, scan->places, (size_t)scan->source->ncolumns * sizeof(*scan->places));
+    json_splitter_deinit(&scan->splitter);
     memory_free(memory, scan->values, scan->nrows_max * width * sizeof(*scan->values));
     memory_free(memory, scan->offsets, scan->nrows_max * sizeof(*scan->offsets));
     memory_free(memory, scan, sizeof(*scan));
@@ -107,66 +104,66 @@ int64_t json_scan_nbytes(const struct source_scan *self)
 
 /* ---- rows ---- */
 
-/* What is written may have zeros, as which a known name ends. */
-static bool is_name(const char *known, const char *name, size_t nbytes)
+/* Lowers `*offset` to the first line of the file with this unknown key, so that all blocks give the
+ * same warning, which is shown once. */
+static dk_status find_first_use(const struct json_scan *scan, struct word key, int64_t *offset,
+                                dk_error *err)
 {
-    for (size_t i = 0; i < nbytes; i++)
-        if (known[i] != name[i] || !known[i])
-            return false;
-    return !known[nbytes];
+    struct json_splitter splitter;
+    struct json_reader reader;
+    struct json_line line;
+    struct json_value none;
+    DK_TRY(json_reader_open(&reader, scan->source->files, scan->file, 0, *offset, err));
+    dk_status status = json_splitter_init(&splitter, scan->source, NULL, 0);
+    const struct json_value *found = &splitter.unknown;
+    while (status == DK_OK &&
+           !(found->text && word_equal((struct word){found->text, found->nbytes}, key))) {
+        splitter.unknown.text = NULL;
+        if (json_reader_next(&reader, &line))
+            status = json_split(&splitter, &line, &none);
+        else if (reader.at_end)
+            break;
+        else
+            status = json_reader_fill(&reader, err);
+    }
+    if (found->text)
+        *offset = json_reader_offset(&reader, found->text);
+    json_splitter_deinit(&splitter);
+    json_reader_close(&reader);
+    return status == DK_ENOMEM ? error_nomem(err) : status;
 }
 
-/* The column of this name, -1: none. `next` is where it probably is. */
-static int32_t find_column(struct json_scan *scan, const struct json_value *name, int32_t *next)
+static dk_status tell_of_unknown(struct json_scan *scan, const struct json_value *name,
+                                 dk_error *err)
 {
-    const struct json_source *source = scan->source;
-    const char *text = name->text;
-    size_t nbytes = name->nbytes;
-    if (name->has_escapes) {
-        scan->name.length = 0;
-        (void)json_unescape(name, &scan->name);
-        text = scan->name.length ? scan->name.data : "";
-        nbytes = scan->name.length;
-    }
-    for (int32_t i = 0; i < source->ncolumns; i++) {
-        int32_t at = *next + i < source->ncolumns ? *next + i : *next + i - source->ncolumns;
-        if (!is_name(source->columns[at].name, text, nbytes))
-            continue;
-        *next = at + 1 < source->ncolumns ? at + 1 : 0;
-        return at;
-    }
-    return -1;
-}
-
-static void tell_of_unknown(struct json_scan *scan, const struct json_value *name)
-{
-    if (!scan->has_told)
-        warnings_tell(
-            scan->source->files->warnings,
-            "%s: the column '%.*s' is left out, since the sample does not have it; pass a "
-            "larger sample= to include it",
-            scan->file->path, (int)name->nbytes, name->text);
+    const struct csv_source *files = scan->source->files;
+    int64_t offset = json_reader_offset(&scan->reader, name->text), line = 0;
+    char position[24] = "";
+    if (scan->has_told)
+        return DK_OK;
     scan->has_told = true;
+    if (offset < COUNTED_NBYTES_MAX) {
+        if (scan->file->nblocks > 1)
+            DK_TRY(find_first_use(scan, (struct word){name->text, name->nbytes}, &offset, err));
+        DK_TRY(csv_error_line(files, scan->file, offset, &line, err));
+        (void)snprintf(position, sizeof(position), ":%lld", (long long)line);
+    }
+    warnings_tell(files->warnings,
+                  "%s%s: the column '%.*s' is left out, since the sample does not have it; pass "
+                  "a larger sample= to include it",
+                  scan->file->path, position, (int)name->nbytes, name->text);
+    return DK_OK;
 }
 
 static dk_status take_row(struct json_scan *scan, struct json_line *line, int64_t row,
                           dk_error *err)
 {
     struct json_value *values = &scan->values[(size_t)row * (size_t)scan->ncolumns];
-    struct json_value name, value;
-    int32_t next = 0;
     scan->offsets[row] = json_reader_offset(&scan->reader, line->at);
-    for (int32_t i = 0; i < scan->ncolumns; i++)
-        values[i].kind = JSON_NULL;
-    while (json_line_next(line, &name, &value)) {
-        int32_t column = find_column(scan, &name, &next);
-        if (column < 0)
-            tell_of_unknown(scan, &name);
-        else if (scan->places[column] >= 0)
-            values[scan->places[column]] = value;
-    }
-    if (scan->name.failed)
+    if (json_split(&scan->splitter, line, values) != DK_OK)
         return error_nomem(err);
+    if (scan->splitter.unknown.text)
+        DK_TRY(tell_of_unknown(scan, &scan->splitter.unknown, err));
     if (!line->fault)
         return DK_OK;
     return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row], "%s",
@@ -246,9 +243,10 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
             "column '%s': the text is not valid UTF-8, or has an invalid JSON escape",
             column->name);
     return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
-                        "column '%s': cannot parse '%s' as %s; pass dtype={'%s': '%s'}",
+                        "column '%s': cannot parse '%s' as %s; pass dtype={'%s': '%s'}%s",
                         column->name, shown, dk_type_name(column->type), column->name,
-                        advise_type(column, value));
+                        advise_type(column, value),
+                        column->is_given ? "" : ", or a larger sample=");
 }
 
 static dk_status load_nested(struct json_scan *scan, struct arena *arena, int32_t place,
@@ -264,7 +262,7 @@ static dk_status load_nested(struct json_scan *scan, struct arena *arena, int32_
     dk_status status = json_convert_nested(&type, scan->values + place, (size_t)scan->ncolumns,
                                            rows, nrows, out, &faults);
     if (faults.unknown.text)
-        tell_of_unknown(scan, &faults.unknown);
+        DK_TRY(tell_of_unknown(scan, &faults.unknown, err));
     if (status != DK_EPARSE)
         return status == DK_OK ? DK_OK : error_nomem(err);
     (void)csv_error_shown(faults.misfit.text, faults.misfit.nbytes, shown);

@@ -196,6 +196,15 @@ static bool convert_value(const struct json_column *column, const struct json_va
     }
 }
 
+bool json_fits(const struct json_column *column, const struct json_value *value)
+{
+    union {
+        int64_t integer;
+        double real;
+    } converted;
+    return convert_value(column, value, &converted, 0);
+}
+
 dk_status json_convert(const struct json_column *column, const struct json_value *values,
                        size_t stride, const int32_t *rows, int64_t nrows, struct vec *out,
                        int64_t *fault)

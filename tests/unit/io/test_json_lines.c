@@ -214,6 +214,43 @@ static void test_damaged_source(void **state)
     writer_deinit(&writer);
 }
 
+/* ---- beyond the sample ---- */
+
+static const char *late_path;
+
+static dk_status read_late_lines(struct memory *memory)
+{
+    struct text out;
+    text_init(&out, memory);
+    dk_status status = open_and_render(memory, late_path, NULL, &out, NULL);
+    if (status == DK_OK)
+        assert_non_null(strstr(out.data, "\n0.5|x\n"));
+    if (status == DK_OK) /* which leaves the key out */
+        status = open_and_render(memory, late_path,
+                                 &(dk_json_options){.sample = 1,
+                                                    .blocksize = 16,
+                                                    .dtype = &(dk_column_type){"a", DK_FLOAT64},
+                                                    .ndtype = 1},
+                                 &out, NULL);
+    text_deinit(&out);
+    return status;
+}
+
+/* Proves that a file between the sampled ones adds a key and a type, with any allocation failing.
+ */
+static void test_late_lines(void **state)
+{
+    fixture_write(*state, "0.json", "{\"a\": 1}");
+    fixture_write(*state, "1.json", "{\"a\": 1}\n{\"a\": 1}\n{\"a\": 0.5, \"\\u00e4\": \"x\"}");
+    fixture_write(*state, "2.json", "{\"a\": 1}");
+    static char pattern[4096];
+    int length =
+        snprintf(pattern, sizeof(pattern), "%s", fixture_write(*state, "3.json", "{\"a\": 1}"));
+    pattern[(size_t)length - strlen("3.json")] = '*';
+    late_path = pattern;
+    fail_each_allocation(read_late_lines);
+}
+
 static int setup(void **state)
 {
     static struct fixture fixture;
@@ -237,6 +274,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_damage, setup, teardown),
         cmocka_unit_test_setup_teardown(test_travel, setup, teardown),
         cmocka_unit_test_setup_teardown(test_damaged_source, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_late_lines, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -26,7 +26,7 @@ from ._csv_files import compression_name
 from ._file_systems import with_storage
 from ._listing import list_files
 from ._storage import is_url, pinned, read_by, size_of
-from ._text_types import kind_of_dates, with_parsed_unit, with_wide_dates
+from ._text_types import given_for, kind_of_dates, with_parsed_unit, with_wide_dates
 
 if TYPE_CHECKING:
     from .._frames import DataFrame
@@ -92,6 +92,22 @@ def blocks_of(paths: Any, blocksize: int) -> list[tuple[str, int, int]]:
     return [(path, start, min(start + blocksize, size)) for path, size in sizes for start in range(0, max(size, 1), blocksize)]
 
 
+def with_late_fractions(example: Any, paths: Any, options: dict[str, Any]) -> Any:
+    """The first rows that pandas has read, with floats in place of integers where the library finds a fraction in other lines."""
+    given = options.get("dtype")
+    integers = [name for name, dtype in example.dtypes.items()
+                if dtype == "int64" and (isinstance(given, bool) or given_for(given, name) is None)]
+    if not integers:
+        return example
+    try:
+        rows = read_natively(paths, _abi.dk_json_options(), None, None)
+        floats = [name for name in integers if name in rows.columns and rows[name].dtype == "float64"]
+        has_fraction = (rows[floats] % 1 > 0).any().compute() if floats else {}  # pandas reads 1.0 as an integer
+    except (ValueError, OSError, NotImplementedError):  # only pandas can read these files
+        return example
+    return example.astype({name: "float64" for name in floats if has_fraction[name]})
+
+
 def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any, wide_times: bool) -> Any:
     """A partition for each file, or for each block of lines."""
     options = {name: value for name, value in given.items() if value is not None}
@@ -101,6 +117,8 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
     options.setdefault("encoding_errors", options.pop("errors", "strict"))
     is_cut = (blocksize is not None and options["lines"] and engine in ACCEPTED["engine"]
               and options.get("encoding") in ACCEPTED["encoding"] and options.get("compression") in (None, "infer"))
+    is_inferred = (meta is None and options["lines"] and engine in ACCEPTED["engine"] and "nrows" not in options
+                   and options.get("typ", "frame") == "frame")
     if is_cut and not any(path.endswith(COMPRESSED) for path in list_files(paths)):
         blocks = blocks_of(paths, size_of_blocks(blocksize))
         firsts = [block for block in blocks if not block[1]]
@@ -108,6 +126,9 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
             samples = dict.fromkeys((firsts[0], firsts[len(firsts) // 2], firsts[-1]))
             meta = pd.concat([read_block(one, pd.read_json, column, converter, options) for one in samples])
             meta = meta.astype({column: "category"})
+        if is_inferred and len(blocks) > 1:
+            first = read_block(blocks[0], pd.read_json, column, converter, options) if meta is None else meta
+            meta = with_late_fractions(first, paths, options)
         return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, column=column,
                           converter=converter, options=options, wide_times=wide_times)
     if blocksize is not None and not options["lines"]:
@@ -115,6 +136,8 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
     if blocksize is not None:
         advise("read_json: with these options each file is one partition, whatever blocksize says: leave it out, or "
                "repartition() the result")
+    if is_inferred and len(files := list_files(paths)) > 1:
+        meta = with_late_fractions(read_whole(files[0], pd.read_json, column, converter, options), paths, options)
     return read_files(read_whole, paths, meta, function=engine if callable(engine) else pd.read_json,
                       column=column, converter=converter, options=options, wide_times=wide_times)
 
@@ -153,7 +176,9 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     blocksize : int or str, optional
         Bytes per partition, for example "64MB". None: one partition per file.
     sample : int
-        The number of bytes to sample from the first, middle and last file, to infer the column names and types.
+        The number of bytes to sample from the first, middle and last file, to infer the column names and types. From 1 MiB on,
+        up to 256 times as many bytes of all files are checked for further keys and wider types; fewer if they are compressed or
+        remote.
     encoding, errors : str
         As in :func:`open`. Anything but strict UTF-8 is read by pandas. UTF-16 and UTF-32 are detected by their byte order mark.
     compression : "infer", "gzip", "bz2", "xz", "zip", "zstd", "lz4" or None
@@ -175,8 +200,8 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
     Returns
     -------
     DataFrame
-        Its columns are those of the sample, in the order in which they appear. Values that a line lacks are missing.
-        Without `nested`, objects and arrays are strings of JSON.
+        Its columns are those of the sampled and checked lines, in the order in which they appear. Values that a line lacks are
+        missing. Without `nested`, objects and arrays are strings of JSON.
 
     Raises
     ------
