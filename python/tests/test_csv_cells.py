@@ -15,7 +15,7 @@ NUMBERS = ["7", " 7 ", "+5", "-5", "007", "1e3", "1E-2", "1.50", ".5", "5.", "1,
            "1.234,50", "1 234,50", "1\xa0234,50", "1'234.50", "12%", "€ 5", "5 €", "$5", "(500)", "5-", "1/2", "1_000",
            "0x1F", "1,", ",5", "1.2.3", "1e1,0", "--1", "inf", "TRUE", "9007199254740993", "x"]
 MARKS = [{}, {"thousands": ","}, {"decimal": ","}, {"decimal": ",", "thousands": "."},
-         {"decimal": ",", "thousands": " "}, {"thousands": "'"}]
+         {"decimal": ",", "thousands": " "}, {"thousands": "'"}, {"thousands": "."}, {"decimal": ",", "thousands": ","}]
 
 
 def write(folder: pathlib.Path, text: str) -> str:
@@ -245,7 +245,7 @@ def test_advice_for_totals(tmp_path: pathlib.Path) -> None:
 
 
 @pytest.mark.parametrize("options", [{"decimal": ""}, {"decimal": ".."}, {"decimal": "5"}, {"thousands": ""},
-                                     {"thousands": ",,"}, {"thousands": "."}], ids=str)
+                                     {"thousands": ",,"}], ids=str)
 def test_marks_that_are_none(tmp_path: pathlib.Path, options: dict[str, str]) -> None:
     with pytest.raises(ValueError, match=next(iter(options))):
         dd.read_csv(write(tmp_path, "a\n1\n"), **options)

@@ -343,9 +343,11 @@ static inline size_t read_floats(const struct csv_cells *cells, size_t first, ch
 static dk_status read_doubles(struct csv_converter *converter, const struct csv_cells *cells,
                               double *values, size_t *nrows)
 {
-    char point = converter->words->marks.decimal;
+    const struct csv_marks *marks = &converter->words->marks;
+    /* As in pandas, a mark that is both separates thousands, which only parse_float() knows. */
+    bool is_both = marks->thousands.nbytes && *marks->thousands.text == marks->decimal;
     size_t i = 0;
-    while ((i = read_floats(cells, i, point, values)) < cells->nrows) {
+    while ((i = is_both ? i : read_floats(cells, i, marks->decimal, values)) < cells->nrows) {
         bool ok;
         DK_TRY(parse_float(converter, csv_cell_start(cells, i), csv_cell_end(cells, i), &values[i],
                            &ok));

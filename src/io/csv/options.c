@@ -76,10 +76,6 @@ static dk_status check_marks(const dk_csv_options *options, dk_error *err)
                          "thousands is '%s'; it must be one character that marks thousands, like "
                          "',' or '.'",
                          thousands);
-    if (*thousands == decimal)
-        return error_set(err, DK_EINVAL,
-                         "decimal and thousands are both '%c': the numbers would be ambiguous",
-                         decimal);
     return DK_OK;
 }
 

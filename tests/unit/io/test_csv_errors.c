@@ -72,8 +72,6 @@ static void test_bad_options(void **state)
                  "thousands is ''");
     expect_error(*state, "a\n1\n", &(dk_csv_options){.thousands = ".."}, DK_EINVAL,
                  "thousands is '..'");
-    expect_error(*state, "a\n1\n", &(dk_csv_options){.thousands = "."}, DK_EINVAL,
-                 "decimal and thousands are both '.'");
     expect_error(*state, "a\n1\n", &(dk_csv_options){.na_columns = DK_NAMES("a")}, DK_EINVAL,
                  "na_columns has 1 names");
     expect_error(*state, "a\n1\n", &(dk_csv_options){.include_path_column = "a"}, DK_EINVAL,

@@ -35,7 +35,7 @@ QUOTED_LINES_MAX = 1000
 TAR = re.compile("the file is a tar archive")
 LAYOUTS = re.compile(r":\d+: (the first row has \d+ fields|the row ends with a separator|column .* failed to properly parse)")
 # Those for options that pandas does not check.
-SENSELESS = re.compile("decimal is|decimal and thousands|cannot be used for more than one|matches an empty string|bad directive")
+SENSELESS = re.compile("decimal is|cannot be used for more than one|matches an empty string|bad directive")
 
 
 class Block(NamedTuple):
