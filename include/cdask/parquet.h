@@ -50,7 +50,7 @@ typedef struct dk_parquet_options {
     dk_names files;
     /* Read the types of cdask/types.h: decimals exactly and not as float64, binary columns as such
      * and not as strings, and timestamps and durations as wide types if statistics show that they
-     * need it. */
+     * need it. Without it, a computation warns if it reads decimals that float64 may round. */
     bool logical_types;
     bool wide_times; /* read timestamps and durations coarser than ns as wide types */
     /* Remote Hive folders are not listed if `folders` excludes them, or if this returns false. It

@@ -27,13 +27,13 @@ def read(folder, form, *columns, **options):
                                            ([datetime.time(1)], pd.to_timedelta(["1h"]))])
 def test_other_meaning_is_an_error(tmp_path, form, first, second):
     with pytest.raises(ValueError, match=rf"b\.{form}: column 'x'" + (r".*a\.parquet" if form == "parquet" else "")):
-        read(tmp_path, form, first, second)
+        read(tmp_path, form, first, second).x.compute()
 
 
 @FORMS
 def test_periods_name_both_files(tmp_path, form):
     with pytest.raises(ValueError, match=rf"b\.{form}: column 'x' has period\[D\], and period\[M\] in .*a\.{form}"):
-        read(tmp_path, form, MONTHS, DAYS)
+        read(tmp_path, form, MONTHS, DAYS).x.compute()
     assert read(tmp_path, form, MONTHS, MONTHS).x.compute().tolist() == [*MONTHS, *MONTHS]
 
 

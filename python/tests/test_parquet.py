@@ -255,7 +255,7 @@ def test_files_that_differ(tmp_path: Path) -> None:
         dd.read_parquet(tmp_path, columns=["most"])
     pd.DataFrame({"a": ["text"]}).to_parquet(tmp_path / "4.parquet")
     with pytest.raises(ValueError, match="4.parquet: column 'a' has str, and float64 in the files before it"):
-        dd.read_parquet(tmp_path)
+        dd.read_parquet(tmp_path).a.compute()
 
 
 def test_long_integers_beside_floats(tmp_path: Path) -> None:

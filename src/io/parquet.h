@@ -52,6 +52,13 @@ dk_status parquet_keys_read(struct memory *memory, dk_names paths,
 /* What is lost when a column is read. */
 struct loss parquet_source_loss(const struct source *self, int32_t column);
 
+/* Warns if a column has decimals that it rounds to floats. */
+void parquet_source_warn_of_rounding(const struct source *self, int32_t number,
+                                     const dk_warnings *warnings);
+
+/* The type of the values of a categorical column. Only Hive keys have others than strings. */
+dk_type parquet_source_category_type(const struct source *self, int32_t column);
+
 /* How many partitions its groups of rows would make if they were in one file, with the same options
  * and size; at most those that it has. */
 int32_t parquet_source_count_joined(const struct source *self, const dk_parquet_options *options,

@@ -3,6 +3,7 @@
 #include "column/nullable.h"
 #include "frame/ops/join/join.h"
 #include "frame/plan/lower.h"
+#include "io/parquet.h"
 
 static struct program *program_of(const struct lowering *lowering, int32_t pass)
 {
@@ -84,6 +85,9 @@ static dk_status load_file_column(struct lowering *lowering, int32_t pass, const
 {
     struct program *program = program_of(lowering, pass);
     struct step step = {.kind = STEP_LOAD, .col = col};
+    const struct source *source = col->rows->source;
+    if (source && source->type == &parquet_files)
+        parquet_source_warn_of_rounding(source, column, &lowering->dk->warnings);
     step.number = (int32_t)program->loads.count;
     DK_TRY(vector_append(&program->loads, &column, 1));
     program_domain(program, 0)->nloads++;

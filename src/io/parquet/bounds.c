@@ -61,6 +61,18 @@ bool parquet_read_bound(const struct parquet_element *element, dk_type type,
            parquet_convert(element, bound.data, 1, type, out, NULL) == DK_OK;
 }
 
+bool parquet_bound_has_digits(const struct parquet_element *element, struct parquet_bytes bound,
+                              int ndigits)
+{
+    int128 value = 0;
+    dk_type type = parquet_logical_type(element);
+    if (!type_is_decimal(type) || !read_logical_bound(element, type, bound, &value))
+        return false;
+    for (int i = 0; i < ndigits; i++)
+        value /= 10;
+    return value == 0;
+}
+
 /* Compares a bound; 0 as well if that is not possible. */
 static int compare_bound(const struct parquet_element *element, dk_type type,
                          struct parquet_bytes bound, const struct view *literal)

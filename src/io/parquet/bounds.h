@@ -9,6 +9,10 @@
 bool parquet_read_bound(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes bound, int64_t *out);
 
+/* Whether a bound of decimals is there, and has at most `ndigits` digits. */
+bool parquet_bound_has_digits(const struct parquet_element *element, struct parquet_bytes bound,
+                              int ndigits);
+
 /* False: no value between these bounds, as one of type `type`, fulfils the condition. */
 bool parquet_may_fulfil(const struct parquet_element *element, dk_type type,
                         struct parquet_bytes min, struct parquet_bytes max,

@@ -64,13 +64,11 @@ static struct parquet_column *find_column(const struct found *found, const char 
 
 /* ---- types ---- */
 
-/* A text of a float has so many digits of a decimal as they were. */
-#define DIGITS_KEPT 15
-
 static struct loss loss_of(const struct parquet_element *element)
 {
     if (element->meaning == MEANS_DECIMAL)
-        return (struct loss){"decimals", element->ndigits && element->ndigits <= DIGITS_KEPT};
+        return (struct loss){"decimals",
+                             element->ndigits && element->ndigits <= PARQUET_FLOAT_DIGITS};
     if (element->meaning == MEANS_TIME && !element->is_duration)
         return (struct loss){"times of day", false};
     return (struct loss){element->period ? "periods" : NULL, false};
@@ -88,6 +86,68 @@ static struct parquet_column column_of(const struct parquet_field *field)
         column.loss = loss_of(element);
     column.is_unknown = !field->is_nested && element->meaning == MEANS_NOTHING;
     return column;
+}
+
+/* Whether statistics show that a flat field has only nulls. */
+static bool is_empty(const struct parquet_footer *footer, const struct parquet_field *field)
+{
+    bool has_only_nulls = !field->is_nested && field->definition > 0;
+    for (int32_t i = 0; has_only_nulls && i < footer->ngroups; i++) {
+        const struct parquet_group *group = &footer->groups[i];
+        has_only_nulls =
+            !group->nrows || group->chunks[field->chunk].statistics.null_count == group->nrows;
+    }
+    return has_only_nulls;
+}
+
+/* Whether the type of an empty field would refuse or change the values of another one. Plain
+ * integers become floats, as they do in pandas when some are missing. */
+static bool is_misleading(const struct parquet_field *empty, const struct parquet_field *filled)
+{
+    struct parquet_column guessed = column_of(empty), real = column_of(filled);
+    if (guessed.is_unknown)
+        return false;
+    return filled->is_nested || unite_types(guessed.type, real.type) == DK_TYPE_COUNT ||
+           (empty->element->meaning == MEANS_TEXT) != (filled->element->meaning == MEANS_TEXT) ||
+           !guessed.loss.what != !real.loss.what ||
+           (real.is_nullable && type_is_integer(real.type) && type_is_float(guessed.type));
+}
+
+/* Writers guess the type of a column without values: pandas has floats there. If such a guess is in
+ * the way, the column takes the type of the first file with values. */
+static void skip_empty_fields(const struct parquet_source *source, int32_t lead,
+                              struct parquet_column *column)
+{
+    const struct parquet_field *first = NULL, *filled = NULL;
+    for (int32_t i = lead; i < source->nfiles && !filled; i++) {
+        const struct parquet_field *field = parquet_field_of(footer_of(source, i), column);
+        if (!field || field->element->meaning == MEANS_NOTHING)
+            continue;
+        first = first ? first : field;
+        filled = is_empty(footer_of(source, i), field) ? NULL : field;
+    }
+    filled = filled ? filled : first;
+    /* Bindings find periods and the order of categories in the first schema. */
+    if (!filled || (filled != first && (filled->element->period || filled->element->is_ordered)))
+        return;
+    for (int32_t i = lead; i < source->nfiles && !column->skips_empty; i++) {
+        const struct parquet_field *field = parquet_field_of(footer_of(source, i), column);
+        if (!field || !is_empty(footer_of(source, i), field) || !is_misleading(field, filled))
+            continue;
+        struct parquet_column real = column_of(filled);
+        real.name = column->name;
+        real.at = column->at;
+        real.skips_empty = true;
+        *column = real;
+    }
+}
+
+/* Keeps an error for the scans that read the column. */
+static dk_status keep_conflict(struct parquet_source *source, struct parquet_column *column,
+                               const dk_error *conflict, dk_error *err)
+{
+    column->conflict = arena_strdup(&source->arena, conflict->message);
+    return column->conflict ? DK_OK : error_nomem(err);
 }
 
 static dk_status unite(const struct parquet_source *source, struct parquet_column *column,
@@ -241,7 +301,11 @@ static dk_status find_in_files(struct parquet_source *source, const dk_warnings 
     }
     DK_TRY(add_index(source, found, &names, err));
     DK_TRY(add_asked(source, found, &names, asked, err));
+    for (size_t i = 0; i < found->columns.count; i++)
+        if (!column_at(found, i)->is_index)
+            skip_empty_fields(source, found->lead, column_at(found, i));
     bool has_told = asked.count != 0;
+    dk_error conflict = {0};
     for (int32_t file = found->lead + 1; file < source->nfiles; file++) {
         const struct parquet_footer *footer = footer_of(source, file);
         int32_t nfound = 0;
@@ -249,8 +313,8 @@ static dk_status find_in_files(struct parquet_source *source, const dk_warnings 
             struct parquet_column *column = column_at(found, i);
             const struct parquet_field *field = parquet_field_of(footer, column);
             nfound += field != NULL;
-            if (field)
-                DK_TRY(unite(source, column, field, file, err));
+            if (field && unite(source, column, field, file, &conflict) != DK_OK)
+                DK_TRY(keep_conflict(source, column, &conflict, err));
         }
         if (!has_told && footer->nrows && nfound < footer->nfields)
             has_told = tell_left_out(source, warnings, found, file);
@@ -392,7 +456,8 @@ const struct parquet_field *parquet_field_of(const struct parquet_footer *footer
         return parquet_struct_field_of(footer, column);
     const struct parquet_field *field = parquet_footer_find(footer, column->name, column->at);
     const struct parquet_labels *index = &footer->labels;
-    if (!footer->nrows)
+    if (!footer->nrows || column->conflict ||
+        (field && column->skips_empty && is_empty(footer, field)))
         return NULL; /* its types do not count */
     if (field || !column->is_index || index->ncolumns != 1 || index_name_shown(index->column) ||
         index_name_shown(column->name))
@@ -402,9 +467,24 @@ const struct parquet_field *parquet_field_of(const struct parquet_footer *footer
 
 /* ---- all ---- */
 
+/* A conflict is an error now only in the index, and in columns that were asked for by name. */
+static dk_status check_chosen(struct parquet_source *source, struct parquet_column *chosen,
+                              bool are_named, const dk_warnings *warnings, dk_error *err)
+{
+    dk_error conflict = {0};
+    for (int32_t i = 0; i < source->ncolumns; i++) {
+        if (chosen[i].place == PLACE_FILE &&
+            parquet_check_logical_types(source, &chosen[i], warnings, &conflict) != DK_OK)
+            DK_TRY(keep_conflict(source, &chosen[i], &conflict, err));
+        if (chosen[i].conflict && (are_named || i == source->labels))
+            return error_set(err, DK_EPARSE, "%s", chosen[i].conflict);
+    }
+    return DK_OK;
+}
+
 /* Those that were asked for, and the labels. */
 static dk_status choose_columns(struct parquet_source *source, const struct found *found,
-                                dk_names names, dk_error *err)
+                                dk_names names, const dk_warnings *warnings, dk_error *err)
 {
     size_t count = names.count ? names.count + (source->labels >= 0) : found->columns.count;
     struct parquet_column *chosen = arena_calloc(&source->arena, count * sizeof(*chosen));
@@ -428,7 +508,7 @@ static dk_status choose_columns(struct parquet_source *source, const struct foun
     source->ncolumns = (int32_t)count;
     if (names.count && source->labels >= 0)
         source->labels = (int32_t)names.count;
-    return DK_OK;
+    return check_chosen(source, chosen, names.count != 0, warnings, err);
 }
 
 static dk_status find_all(struct parquet_source *source, const dk_warnings *warnings,
@@ -447,13 +527,12 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
     for (size_t i = 0; i < found->columns.count; i++)
         if ((int64_t)i != source->labels)
             parquet_choose_date32(source, column_at(found, i));
-    DK_TRY(choose_columns(source, found, options->columns, err));
+    DK_TRY(choose_columns(source, found, options->columns, warnings, err));
     if (source->nskipped)
         warnings_tell(warnings,
                       "%s: Parquet files whose names do not end in .parquet, .parq or .pq are left "
                       "out, %d in all: give an empty extension to read them",
                       source->first_skipped, source->nskipped);
-    DK_TRY(parquet_check_logical_types(source, warnings, err));
     return parquet_add_nested_columns(source, options) == DK_OK ? DK_OK : error_nomem(err);
 }
 

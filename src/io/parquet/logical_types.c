@@ -19,9 +19,46 @@ static enum logical_kind kind_of(const struct parquet_element *element)
     return is_bytes ? LOGICAL_BYTES : LOGICAL_PLAIN;
 }
 
-static dk_status check_column(const struct parquet_source *source,
-                              const struct parquet_column *column, const dk_warnings *warnings,
-                              dk_error *err)
+/* Whether a field has decimals that float64 may round, by its precision and its statistics. */
+static bool has_long_decimals(const struct parquet_footer *footer,
+                              const struct parquet_field *field)
+{
+    const struct parquet_element *element = field->element;
+    if (element->meaning != MEANS_DECIMAL ||
+        (element->ndigits && element->ndigits <= PARQUET_FLOAT_DIGITS))
+        return false;
+    for (int32_t i = 0; i < footer->ngroups; i++) {
+        const struct parquet_group *group = &footer->groups[i];
+        const struct parquet_statistics *statistics = &group->chunks[field->chunk].statistics;
+        if (statistics->null_count != group->nrows &&
+            !(parquet_bound_has_digits(element, statistics->min, PARQUET_FLOAT_DIGITS) &&
+              parquet_bound_has_digits(element, statistics->max, PARQUET_FLOAT_DIGITS)))
+            return true;
+    }
+    return false;
+}
+
+void parquet_source_warn_of_rounding(const struct source *self, int32_t number,
+                                     const dk_warnings *warnings)
+{
+    const struct parquet_source *source = (const struct parquet_source *)self;
+    const struct parquet_column *column = &source->columns[number];
+    for (int32_t i = 0; column->may_round && !column->nested && i < source->nfiles; i++) {
+        const struct parquet_footer *footer = atomic_load(&source->files[i].footer);
+        const struct parquet_field *field = footer ? parquet_field_of(footer, column) : NULL;
+        if (!field || !has_long_decimals(footer, field))
+            continue;
+        warnings_tell(warnings,
+                      "%s: column '%s' is read as float64, which rounds its decimals to %d digits: "
+                      "set logical_types in dk_parquet_options to read them exactly",
+                      source->files[i].path, column->name, PARQUET_FLOAT_DIGITS);
+        return;
+    }
+}
+
+dk_status parquet_check_logical_types(const struct parquet_source *source,
+                                      const struct parquet_column *column,
+                                      const dk_warnings *warnings, dk_error *err)
 {
     struct logical_type first = {0};
     bool has_warned = false, has_warned_of_zone = false;
@@ -41,16 +78,6 @@ static dk_status check_column(const struct parquet_source *source,
         has_warned_of_zone |= element->has_unknown_zone;
         first = first.path ? first : type;
         DK_TRY(logical_types_compare(column->name, &first, &type, warnings, &has_warned, err));
-    }
-    return DK_OK;
-}
-
-dk_status parquet_check_logical_types(const struct parquet_source *source,
-                                      const dk_warnings *warnings, dk_error *err)
-{
-    for (int32_t i = 0; i < source->ncolumns; i++) {
-        if (source->columns[i].place == PLACE_FILE)
-            DK_TRY(check_column(source, &source->columns[i], warnings, err));
     }
     return DK_OK;
 }
@@ -134,6 +161,7 @@ void parquet_choose_logical_type(const struct parquet_source *source,
     dk_type type = DK_TYPE_COUNT;
     if (column->place != PLACE_FILE)
         return;
+    column->may_round = !options->logical_types && column->type == DK_FLOAT64 && column->loss.what;
     if (options->logical_types && !options->plain_times_and_uuids && column->type != DK_CATEGORY)
         type = common_type(source, column, parquet_time_or_uuid_type);
     if (type == DK_TYPE_COUNT)

@@ -13,6 +13,9 @@
 
 struct parquet_snapshot;
 
+/* A text of a float has so many digits of a decimal as they were. */
+#define PARQUET_FLOAT_DIGITS 15
+
 enum parquet_place {
     PLACE_FILE,  /* in the files */
     PLACE_PATH,  /* in their paths: year=2024/ */
@@ -38,8 +41,11 @@ struct parquet_column {
     const char *nested; /* the name of its nested type (nested.h); NULL: it is flat */
     const struct parquet_column *parent; /* the struct whose field number `at` it is; NULL: none */
     const char *field_name;
-    bool is_conformed; /* footers were checked against its nested type (snapshot.h) */
-    bool is_unknown;   /* of a file: no value is there, so the type is that of another file */
+    bool is_conformed;    /* footers were checked against its nested type (snapshot.h) */
+    bool is_unknown;      /* of a file: no value is there, so the type is that of another file */
+    bool may_round;       /* it has decimals, and the options ask for floats */
+    bool skips_empty;     /* a file that has only nulls in it counts as one that lacks it */
+    const char *conflict; /* the error for a scan of it, if its files have no common type */
 };
 
 struct parquet_file {
@@ -143,8 +149,10 @@ dk_status parquet_keep_files(struct parquet_source *source, const struct data_fi
 dk_status parquet_find_dataset(struct parquet_source *source, dk_names paths,
                                const dk_warnings *warnings, const dk_parquet_options *options,
                                dk_error *err) DK_NODISCARD;
-/* Compares the logical types of the chosen columns in all files.   (logical_types.c) */
+/* Compares the logical types of a column in all files.
+ * (logical_types.c)   Errors: DK_EPARSE. */
 dk_status parquet_check_logical_types(const struct parquet_source *source,
+                                      const struct parquet_column *column,
                                       const dk_warnings *warnings, dk_error *err) DK_NODISCARD;
 /* Gives a column the logical type that the options ask for, if its values have one.
  * (logical_types.c) */

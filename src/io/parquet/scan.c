@@ -82,6 +82,9 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
     const struct parquet_column *column = &scan->source->columns[scan->columns[i]];
     struct parquet_reader *reader = &scan->readers[i];
     const struct parquet_field *field = NULL;
+    if (column->conflict)
+        return error_set(err, DK_EPARSE, "%s belongs to files whose types differ: %s",
+                         scan->file->path, column->conflict);
     if (scan->footer && parquet_place_of(column, scan->file) == PLACE_FILE) {
         field = parquet_field_of(scan->footer, column);
         if (field && !column->nested &&

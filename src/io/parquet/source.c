@@ -1,4 +1,5 @@
 /* Opening Parquet files, sending them to other processes, and the table of what the engine asks. */
+#include "column/kernels/cast/category.h"
 #include "column/nullable.h"
 #include "io/fs/fs.h"
 #include "io/parquet/estimates.h"
@@ -255,6 +256,12 @@ static dk_type outer_type(const struct source *self, int32_t column)
     if (found->type == DATE32_TYPE)
         return found->is_narrow ? DATE_TYPE : type_widened(DATE_TYPE);
     return found->is_nullable ? type_with_na(found->type) : found->type;
+}
+
+dk_type parquet_source_category_type(const struct source *self, int32_t column)
+{
+    const struct column *words = parquet_of(self)->columns[column].words;
+    return words && words->view.type == DK_TEXT ? category_type(&words->view) : DK_TEXT;
 }
 
 struct loss parquet_source_loss(const struct source *self, int32_t column)

@@ -52,7 +52,10 @@ static void put_column(struct writer *out, const struct parquet_source *source,
     writer_u8(out, (uint8_t)column->place);
     writer_u32(out, (uint32_t)column->at);
     writer_u8(out,
-              (uint8_t)(column->is_index | column->is_narrow << 1 | (column->words != NULL) << 2));
+              (uint8_t)(column->is_index | column->is_narrow << 1 | (column->words != NULL) << 2 |
+                        column->skips_empty << 3 | (column->conflict != NULL) << 4));
+    if (column->conflict)
+        writer_text(out, column->conflict);
     writer_text(out, column->nested);
     writer_text(out, column->field_name);
     if (column->parent)
@@ -155,6 +158,9 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     uint8_t flags = cursor_u8(in);
     column->is_index = flags & 1;
     column->is_narrow = flags & 2 && column->type == DATE32_TYPE;
+    column->skips_empty = flags & 8;
+    if (flags & 16)
+        DK_TRY(arena_read_text(&source->arena, in, &column->conflict));
     DK_TRY(arena_read_text(&source->arena, in, &column->nested));
     DK_TRY(arena_read_text(&source->arena, in, &column->field_name));
     if (column->field_name)

@@ -32,8 +32,9 @@ def read_parquet(translator: Translator, node: Any) -> Native:
     has_whole_files = all(piece[1] in (None, [None]) for piece in pieces)
     need(has_whole_files or not node._filtered, "it reads some row groups of a file")
     urls, options = located(info["fs"], paths)
-    lazy = selected(dd.read_parquet(urls, filters=filters, index=node.operand("index"), split_row_groups=not has_whole_files,
-                                    **options), meta)
+    # Named columns whose types conflict are refused now, so that Dask reads them.
+    lazy = selected(dd.read_parquet(urls, list(node.columns) or None, filters, index=node.operand("index"),
+                                    split_row_groups=not has_whole_files, **options), meta)
     dtypes = dict(zip(lazy._names(), dtypes_of(meta), strict=True))
     if keys := {label: dtype for label, dtype in dtypes.items() if isinstance(dtype, pd.CategoricalDtype)}:
         lazy = lazy.astype(keys if lazy.ndim == 2 else meta.dtype)
