@@ -25,4 +25,7 @@ dk_status ipc_source_open(struct memory *memory, const dk_warnings *warnings,
  */
 struct loss ipc_source_loss(const struct source *self, int32_t column);
 
+/* The type that holds the values of a categorical column in all files; DK_TEXT if there is none. */
+dk_type ipc_source_category_type(const struct source *self, int32_t column);
+
 #endif

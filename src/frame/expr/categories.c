@@ -3,13 +3,17 @@
 
 #include <cdask/distinct.h>
 
+#include "column/kernels/cast/category.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
+#include "frame/expr/category_values.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/origins.h"
 #include "frame/expr/types.h"
 #include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
+#include "io/ipc.h"
+#include "io/parquet.h"
 
 dk_status categories_cast(dk_context *dk, const struct col *column, dk_type type,
                           const struct col **out, dk_error *err)
@@ -127,6 +131,60 @@ dk_frame dk_category_origin(dk_frame series)
         return hand_out(frame_fail(series.dk, DK_EINVAL, "category_origin: needs a series"));
     const struct col *origin = category_origin(series.expression->columns[0]);
     return hand_out(frame_series(series.dk, origin->rows, series.expression->names[0], origin));
+}
+
+/* Of a source whose partitions are tables. `number` -1: the index. */
+static dk_status value_type_in_tables(const struct source *source, int32_t number, dk_type *out)
+{
+    bool is_found = false;
+    for (int32_t i = 0; !is_found && i < source->type->npartitions(source); i++) {
+        int64_t first_label = 0;
+        dk_value partition = {0};
+        DK_TRY(source->type->partition(source, i, &first_label, &partition));
+        const dk_table *table = partition.kind == DK_KIND_TABLE ? partition.as.table : NULL;
+        const struct column *column = !table       ? NULL
+                                      : number < 0 ? table->index
+                                                   : table->columns[number];
+        is_found = column && column->dictionary && column->dictionary->view.nrows;
+        if (is_found)
+            *out = category_type(&column->dictionary->view);
+        dk_value_unref(partition);
+    }
+    return DK_OK;
+}
+
+static dk_status value_type_in_source(const struct col *column, dk_type *out)
+{
+    const struct rowset *rows = column->rows;
+    const char *name = NULL;
+    while (rows->kind == ROWS_FILTER)
+        rows = rows->left;
+    if (rows->kind != ROWS_SOURCE)
+        return DK_OK;
+    const struct source *source = rows->source;
+    int32_t number = column->kind == COL_SOURCE ? column->number : source_labels(source, &name);
+    if (!source_is_read(source))
+        return value_type_in_tables(source, number, out);
+    if (number >= 0 && source->type == &arrow_files)
+        *out = ipc_source_category_type(source, number);
+    if (number >= 0 && source->type == &parquet_files)
+        *out = parquet_source_category_type(source, number);
+    return DK_OK;
+}
+
+dk_status category_value_type(dk_context *dk, const struct col *column, dk_type *out)
+{
+    struct logical_type type = type_lookup(dk, column->type);
+    if (!type_knows_categories(&type)) {
+        column = category_origin(column);
+        type = type_lookup(dk, column->type);
+    }
+    *out = uncategorized_type(&type);
+    if (type_base(*out) != DK_CATEGORY)
+        return DK_OK;
+    *out = DK_TEXT;
+    bool is_stored = column->kind == COL_SOURCE || column->kind == COL_INDEX;
+    return is_stored ? value_type_in_source(column, out) : DK_OK;
 }
 
 /* ---- tables ---- */

@@ -1,5 +1,7 @@
 /* Opening Arrow files, and the table of what the engine asks. */
 #include "column/logical/types.h"
+#include "column/kernels/cast/unite.h"
+#include "io/arrow/import.h"
 #include "io/ipc/scan.h"
 
 static const struct ipc_source *ipc_of(const struct source *self)
@@ -122,6 +124,28 @@ static const char *nested_type(const struct source *self, int32_t column)
 struct loss ipc_source_loss(const struct source *self, int32_t column)
 {
     return (struct loss){ipc_of(self)->plan->columns[column].lost, false};
+}
+
+dk_type ipc_source_category_type(const struct source *self, int32_t column)
+{
+    const struct ipc_plan *plan = ipc_of(self)->plan;
+    const struct ipc_column *found = &plan->columns[column];
+    dk_type common = DK_TYPE_COUNT;
+    for (int32_t i = 0; i < plan->nfiles; i++) {
+        const struct ipc_contents *contents = atomic_load(&plan->files[i].contents);
+        const struct ipc_field *field =
+            contents && (contents->nrows || i == plan->lead)
+                ? ipc_find_field(&contents->schema, found->name, found->at)
+                : NULL;
+        struct arrow_format format;
+        if (!field || !field->has_words || !arrow_format_find(field->words.format, &format))
+            continue;
+        dk_type type = strncmp(field->words.format, "td", 2) == 0 ? DATE_TYPE : format.type;
+        common = common == DK_TYPE_COUNT ? type : unite_types(common, type);
+        if (common == DK_TYPE_COUNT)
+            break;
+    }
+    return common == DK_TYPE_COUNT ? DK_TEXT : common;
 }
 
 static int32_t find_labels(const struct source *self, const char **name)

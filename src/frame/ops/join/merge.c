@@ -89,7 +89,10 @@ static enum join_labels choose_labels(const struct merge *merge, const dk_merge_
     }
     rows->index_fields = is_right(merge) ? right->index_fields : left->index_fields;
     rows->index_type = merge->compared[0]->type;
-    if (merge->how == HOW_OUTER ||
+    dk_type key_type = type_plain(merge->keys[0].values[0]->type);
+    bool is_decoded = type_base(left->index_type) == DK_CATEGORY && key_type != DK_CATEGORY &&
+                      key_type != DK_TEXT;
+    if (merge->how == HOW_OUTER || is_decoded ||
         (type_without_categories(left->index_type) != type_without_categories(right->index_type) &&
          !types_differ_in_sign(left->index_type, right->index_type)))
         return LABELS_KEY;

@@ -2,6 +2,7 @@
 #include "column/nested/type.h"
 #include "column/types/label.h"
 #include "frame/expr/build.h"
+#include "frame/expr/category_values.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
@@ -50,13 +51,53 @@ static dk_status type_missing_key(struct merge *merge, struct merge_key *key, dk
     return DK_OK;
 }
 
+static bool has_unknown_categories(dk_context *dk, const struct col *column)
+{
+    struct logical_type type = type_lookup(dk, column->type);
+    return type.id == DK_ID_CATEGORY && !type_knows_categories(&type);
+}
+
+/* A category is compared as a string that has the type of its value. So categories of numbers,
+ * bools or times become their values, unless the other side has categories of the same type.
+ * type_common() does that for the known categories of columns. */
+static dk_status decode_categories(struct merge *merge, struct merge_key *key, bool are_indexes,
+                                   dk_error *err)
+{
+    dk_type types[2];
+    int ncategorical = 0;
+    if (!are_indexes && !has_unknown_categories(merge->dk, key->values[0]) &&
+        !has_unknown_categories(merge->dk, key->values[1]))
+        return DK_OK;
+    for (int side = 0; side < 2; side++) {
+        ncategorical += type_base(key->values[side]->type) == DK_CATEGORY;
+        if (category_value_type(merge->dk, key->values[side], &types[side]) != DK_OK)
+            return error_nomem(err);
+        if (type_plain(types[side]) == DK_TEXT)
+            return DK_OK;
+    }
+    bool are_alike = ncategorical == 2 && type_plain(types[0]) == type_plain(types[1]);
+    /* An outer join has the compared keys as its index. Dates could not become categories again. */
+    bool is_shown = are_indexes && merge->how == HOW_OUTER && !type_is_date(types[0]);
+    if (!ncategorical || (are_alike && !is_shown) ||
+        type_common(merge->dk, types[0], types[1], COMBINE_KEYS) == DK_TYPE_COUNT)
+        return DK_OK;
+    if (are_indexes && types_differ_in_sign(types[0], types[1]))
+        return error_set(err, DK_EINVAL,
+                         "merge: cannot join a categorical index of signed and one of unsigned "
+                         "integers: make them columns with reset_index()");
+    for (int side = 0; side < 2; side++)
+        DK_TRY(cast_column(merge->dk, key->values[side], types[side], &key->values[side], err));
+    return DK_OK;
+}
+
 static dk_status type_keys(struct merge *merge, dk_error *err)
 {
     for (int32_t i = 0; i < merge->nkeys; i++) {
         struct merge_key *key = &merge->keys[i];
-        DK_TRY(type_missing_key(merge, key, err));
-        dk_type types[2] = {key->values[0]->type, key->values[1]->type};
         bool are_indexes = key->numbers[0] < 0 && key->numbers[1] < 0;
+        DK_TRY(type_missing_key(merge, key, err));
+        DK_TRY(decode_categories(merge, key, are_indexes, err));
+        dk_type types[2] = {key->values[0]->type, key->values[1]->type};
         for (int side = 0; side < 2 && are_indexes; side++) /* each keeps its own categories */
             types[side] = type_without_categories(types[side]);
         dk_type type = type_common(merge->dk, types[0], types[1], COMBINE_KEYS);
