@@ -125,7 +125,7 @@ fmt:     ## format all C files in place
 
 install: ## install under PREFIX (/usr/local), staged under DESTDIR
 	@cmake --preset release -DCMAKE_INSTALL_PREFIX=$(PREFIX) >/dev/null
-	@cmake --build --preset release
+	@cmake --build --preset release --target cdask_shared cdask_static cdask
 	@DESTDIR=$(DESTDIR) cmake --install build/release >build/install.log || { cat build/install.log; exit 1; }
 
 clean:   ## remove what was built; the Python environment stays

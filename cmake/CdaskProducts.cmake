@@ -1,4 +1,4 @@
-# What is installed: libcdask (shared and static), cdask.pc, the headers, the executable, the manual.
+# What is installed: libcdask (shared and static), cdask.pc, the CMake package, the headers, the executable, the manual.
 
 # All layers as one library. Objects rather than archives go in, so nothing
 # is dropped for want of a reference.
@@ -14,7 +14,7 @@ endforeach()
 
 add_library(cdask_shared SHARED ${objects})
 set_target_properties(cdask_shared PROPERTIES
-    OUTPUT_NAME cdask VERSION 1.${PROJECT_VERSION_MINOR}.0 SOVERSION 1 LINKER_LANGUAGE C)
+    OUTPUT_NAME cdask EXPORT_NAME cdask VERSION 1.${PROJECT_VERSION_MINOR}.0 SOVERSION 1 LINKER_LANGUAGE C)
 target_link_libraries(cdask_shared PRIVATE ${libraries})
 if(NOT CDASK_SANITIZE AND NOT APPLE) # whose linker does so by itself
     target_link_options(cdask_shared PRIVATE -Wl,-z,defs)
@@ -43,11 +43,18 @@ execute_process(COMMAND ${CDASK_WRITE_VERSION} COMMAND_ERROR_IS_FATAL ANY) # an 
 if(SKBUILD)
     install(FILES $<TARGET_FILE:cdask_shared> DESTINATION cdask RENAME libcdask${CMAKE_SHARED_LIBRARY_SUFFIX} COMPONENT python)
 endif()
-install(TARGETS cdask_shared cdask_static)
+install(TARGETS cdask_shared EXPORT cdask INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+install(TARGETS cdask_static)
 install(DIRECTORY include/cdask TYPE INCLUDE)
 install(FILES ${PROJECT_BINARY_DIR}/cdask.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 install(DIRECTORY docs/man/ DESTINATION ${CMAKE_INSTALL_MANDIR}/man1
     OPTIONAL FILES_MATCHING PATTERN "*.1")
+
+# find_package(cdask) gives cdask::cdask, the shared library. Later releases keep the API, so any newer one will do.
+include(CMakePackageConfigHelpers)
+write_basic_package_version_file(cdaskConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
+install(EXPORT cdask NAMESPACE cdask:: FILE cdaskConfig.cmake DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/cdask)
+install(FILES ${PROJECT_BINARY_DIR}/cdaskConfigVersion.cmake DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/cdask)
 
 # Executables with Dask's names, for its deployers: docs/reference/deployers.md. They find the executable from where they are.
 install(DIRECTORY python/cdask/dask-names DESTINATION lib/cdask USE_SOURCE_PERMISSIONS)

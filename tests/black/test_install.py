@@ -40,6 +40,21 @@ def test_prefix_that_is_not_searched(tmp_path: pathlib.Path, prefix: pathlib.Pat
     subprocess.run([prefix / "bin/cdask", "--version"], check=True, env=plain, timeout=60)
 
 
+def test_find_package(tmp_path: pathlib.Path) -> None:
+    """A CMake project finds an installation, also one that was moved, and its program starts."""
+    stage = tmp_path / "stage"
+    subprocess.run(["cmake", "--install", BUILD, "--prefix", "/cdask"], check=True, timeout=300,
+                   env=os.environ | {"DESTDIR": str(stage)})
+    (tmp_path / "CMakeLists.txt").write_text(f"""cmake_minimum_required(VERSION 3.22)
+        project(consumer C)
+        find_package(cdask 0.2 REQUIRED)
+        add_executable(consumer "{ROOT}/tests/install/consumer.c")
+        target_link_libraries(consumer PRIVATE cdask::cdask)""")
+    for command in (["cmake", "-GNinja", "-Bbuild", f"-DCMAKE_PREFIX_PATH={stage}/cdask"], ["cmake", "--build", "build"],
+                    ["build/consumer"]):
+        subprocess.run(command, check=True, cwd=tmp_path, timeout=300)
+
+
 def test_prefix_that_is_searched() -> None:
     """Programs remember no place where the loader looks anyway."""
     assert "-rpath" not in (BUILD / "cdask.pc").read_text()
