@@ -281,8 +281,8 @@ typedef struct dk_submit_options {
     uint64_t reserved[16];
 } dk_submit_options;
 
-/* Submits the task function(args...). The argument dk_value_task(i) stands for the result of
- * futures[i].
+/* Submits the task function(args...). The argument dk_value_task((dk_task_id){i}) stands for the
+ * result of futures[i].
  *
  * Ownership: borrows everything; `*out` is the caller's, free with dk_future_free().
  * Blocks: until the message is sent, not until the task is done.
