@@ -17,6 +17,7 @@ from ._binding import _exceptions, _signals
 from ._computing import _commits, _endings, _kept_results, _replay
 from ._computing._settling import offers_behind, withdraw_local
 from ._conversion import _values
+from ._overflows import Overflow, OverflowsAsMisfits
 from ._serializing import _pickled_exceptions
 from ._support import _forked
 from ._binding._annotations import SubmitOptions
@@ -293,7 +294,8 @@ def run_on(function, lazies, options, *out, discard=None):
 def refuse_second_commit(misfit, lazies, commits_last=False):
     """Rules out a restart if a write may have been committed."""
     if (guess := _replay.guess_of(misfit)) and any(_abi.dk_frame_has_effects(one._frame) for one in lazies):
-        misfit.is_final |= not _commits.commits_wait_for(frame_array(lazies), guess.check, commits_last)
+        misfit.is_final |= not (commits_last if isinstance(misfit, Overflow) else
+                                _commits.commits_wait_for(frame_array(lazies), guess.check, commits_last))
 
 
 def explained(frames, count):
@@ -456,7 +458,8 @@ def _perform(options, call):
             status = _signals.watched_with_callbacks(called, options.cancel)
         else:
             status = _signals.watched(called, options.cancel)
-    options.fail(status)
+    with OverflowsAsMisfits():
+        options.fail(status)
 
 
 def _perform_on_dask(options, call):
@@ -468,5 +471,6 @@ def _perform_on_dask(options, call):
         get = on_client(options.filled, options.dask_client, options.submit.wished, options.is_streamed)
     with _replay.outside_calls(), Batch():
         status = call.run()
-    get.check()
-    options.fail(status)
+    with OverflowsAsMisfits():
+        get.check()
+        options.fail(status)

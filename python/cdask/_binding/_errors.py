@@ -86,6 +86,8 @@ def exception(error):
         message = _advice.in_python(message)
     made = _made(error.status, message)
     made.key = error.key.decode(errors="replace") or None
+    if error.status == _abi.DK_EOVERFLOW:
+        made.dk_overflow = True  # as workers mark it
     tell_part(made, error)
     return made
 

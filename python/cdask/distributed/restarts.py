@@ -8,6 +8,7 @@ from typing import Any
 
 from .. import _abi, _compute
 from .._computing import _replay
+from .._overflows import NarrowGuess
 
 
 class Restart:
@@ -16,6 +17,7 @@ class Restart:
     def __init__(self, submit: Callable[[list[Any]], list[Any]], lazies: list[Any], futures: list[Any]) -> None:
         self.submit, self.journal, self.has_begun = submit, _replay.journal(), threading.Lock()
         self.commits_last = _compute.has_one_writer(lazies)
+        self.narrow = NarrowGuess()
         self.replacing = threading.RLock()  # so that the state and the exception of a future are those of one task
         self.lazies = weakref.WeakKeyDictionary(zip(futures, map(_replay.traced_copy, lazies), strict=True))
         for future in futures:
@@ -23,7 +25,7 @@ class Restart:
 
     def applies_to(self, future: Any) -> bool:
         """For a future whose task has failed."""
-        is_misfit = isinstance(future._exception(), _replay.Misfit)
+        is_misfit = isinstance(self.narrow.explain(future._exception()), _replay.Misfit)
         if is_misfit and self.has_begun.acquire(blocking=False):
             threading.Thread(target=self.run, daemon=True, name="cdask-restart").start()
         return is_misfit
@@ -35,7 +37,8 @@ class Restart:
             for future, lazy in lazies.items():
                 if handle := future._handle:
                     _abi.dk_future_wait(handle, -1, None)
-                if future._state() == "error" and isinstance(misfit := future._exception(), _replay.Misfit):
+                misfit = self.narrow.explain(future._exception()) if future._state() == "error" else None
+                if isinstance(misfit, _replay.Misfit):
                     _compute.refuse_second_commit(misfit, [lazy], self.commits_last)
                     failed |= {} if misfit.is_final else {future: misfit}
             made = _replay.resumed(self.submit, [lazies[one] for one in failed], list(failed.values()), self.journal)

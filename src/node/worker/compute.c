@@ -390,10 +390,13 @@ static void free_run(struct run *run)
     memory_free(memory, run, sizeof(*run));
 }
 
-/* A client need not have pandas, so a ParserError travels as a ValueError with a mark. */
+/* A client need not have pandas, so a ParserError travels as a ValueError with a mark. The mark of
+ * an overflow lets the client try a wider type. */
 static dk_status pickle_error(struct vector *out, dk_status status, struct wire_bytes text)
 {
     const char *kind = error_reply_kind(status);
+    if (status == DK_EOVERFLOW)
+        return pickle_marked_exception(out, kind, "dk_overflow", text);
     return status == DK_EPARSE ? pickle_marked_exception(out, kind, "dk_parse_error", text)
                                : pickle_exception(out, "builtins", kind, text);
 }

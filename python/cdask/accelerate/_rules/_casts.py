@@ -8,8 +8,8 @@ import numpy as np
 import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
-from ... import dataframe as dd
 from ...dataframe._calls._same_rows import columns_of
+from ...dataframe._operations._to_datetime import of_column
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, is_supported, kind_of
 from .._translator import Native, Translator, rule
@@ -79,7 +79,7 @@ def parsed_times(translator: Translator, strings: Any, form: str | None, dayfirs
         need(form and guess_datetime_format(pd.Timestamp("2001-02-03 04:05:06.7").strftime(form), dayfirst) == form,
              "each partition may have a date format of its own")
     need(form and "%" in form and "%z" not in form.lower(), "such dates may differ in time zone or unit")
-    made = dd.to_datetime(strings, format=form, errors="coerce")
+    made = of_column(strings, None, False, {"format": form, "errors": "coerce"})  # with no guess: plans cannot restart
     is_odd = made.isna() & strings.notna()
     if "%f" in str(form):
         is_odd |= strings.str.contains(r"[.,]\d{7}", na=False)

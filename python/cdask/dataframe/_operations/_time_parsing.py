@@ -72,7 +72,8 @@ def from_strings(column: Any, dtype: Any, form: Any, errors: str, utc: bool) -> 
         pd.to_datetime(["?"], format=form, errors="coerce")
     except Exception:  # it refuses the format, whatever the strings are
         return None
-    errors = "coerce_invalid" if errors == "coerce" and not IS_PANDAS_2 else errors  # pandas 3 holds all years
+    if errors == "coerce" and not IS_PANDAS_2 and _logical.widened(dtype) is not None:  # pandas 3 holds all years
+        errors = "coerce_invalid"
     strings = column._like(_abi.dk_astype(column._frame, _abi.DK_TEXT))
     return native_call("to_datetime", strings,
                        {"format": form, "dtype": name_of(dtype), "errors": errors, "utc": utc, "padded": padded_directives()})

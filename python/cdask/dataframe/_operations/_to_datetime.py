@@ -8,8 +8,10 @@ import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
 from ..._conversion import _carried, _logical
+from ..._overflows import has_overflowed
 from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings
 from .._expression._kinds import FrameBase, SeriesBase
+from .._functions._guesses import Correction
 from .._functions._meta import as_described
 from .._functions._rowwise import rowwise
 from .._types._categories import as_values
@@ -48,6 +50,8 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     if isinstance(arg, dict) and (known := next((one for one in arg.values() if isinstance(one, SeriesBase)), None)) is not None:
         arg = known.to_frame("")._assigned(arg)[list(arg)]
     is_wide = kwargs.pop("wide_times", False)
+    if not is_wide and not IS_PANDAS_2 and kwargs.get("errors") == "coerce" and isinstance(arg, (FrameBase, SeriesBase)):
+        is_wide = has_overflowed("wide times", Correction(FAR_DAY))  # to pandas 3, a mistyped year such as 0220 is valid
     if isinstance(arg, FrameBase):
         far = far_example(kwargs.pop("meta", FAR_DAY if is_wide else None), None)
         example = pd.Series(dtype=f"datetime64[{TIME_UNIT}]") if far is None else far
