@@ -9,6 +9,7 @@
 #include "column/verify.h"
 #include "io/csv.h"
 #include "io/last_line.h"
+#include "io/parquet/encoded_levels.h"
 #include "io/remote/listing.h"
 #include "io/remote/upload.h"
 
@@ -118,7 +119,7 @@ static dk_status finish_encoding(enum text_codec codec, dk_status status, struct
 }
 
 /* category_plain_table(), also for the levels of the index. */
-static dk_status plain_rows(dk_table *rows, dk_table **out)
+static dk_status plain_rows(dk_table *rows, const char *marks, dk_table **out)
 {
     bool has_categories = false;
     for (int32_t i = 0; i < rows->index_fields.nlevels; i++)
@@ -127,7 +128,7 @@ static dk_status plain_rows(dk_table *rows, dk_table **out)
         return category_plain_table(rows, out);
     dk_table *spread = NULL, *plain = NULL;
     DK_TRY(levels_spread(rows, NULL, false, &spread, NULL));
-    dk_status status = category_plain_table(spread, &plain);
+    dk_status status = parquet_decode_unmarked(spread, marks, &plain);
     if (status == DK_OK && plain == spread)
         *out = dk_table_ref(rows);
     else if (status == DK_OK)
@@ -149,7 +150,7 @@ dk_status target_encode(const struct target_type *type, const char *path, dk_tab
     if (status == DK_OK && type->keeps_categories)
         plain = dk_table_ref(shown ? shown : rows);
     else if (status == DK_OK)
-        status = plain_rows(shown ? shown : rows, &plain);
+        status = plain_rows(shown ? shown : rows, hints.nullables, &plain);
     if (status == DK_OK)
         status = table_window(plain, 0, 0, &out->schema);
     status = status == DK_OK ? type->encode(plain, options, out, err) : error_nomem(err);

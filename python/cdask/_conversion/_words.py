@@ -59,7 +59,7 @@ def words_of(categories: pd.Index) -> list[str] | None:
                 for one in categories]
     else:
         return None
-    return [f"{FOREIGN}{head}|{key}{MARK}{shown}" for key, shown in zip(keys, map(str, categories))]
+    return [f"{FOREIGN}{head}|{key}{MARK}{text}" for key, text in zip(keys, map(str, categories))]
 
 
 def categories_of(words: pd.Index) -> pd.Index:
@@ -92,14 +92,17 @@ def categorical(column: pa.DictionaryArray) -> pd.Categorical:
     return pd.Categorical.from_codes(codes, categories, ordered=column.type.ordered)
 
 
+def shown(word: str) -> str:
+    return word.rpartition(MARK)[2] if word.startswith(FOREIGN) else word
+
+
 def readable(batch: pa.RecordBatch) -> pa.RecordBatch:
     """`batch` with such words as people read them."""
     columns = []
     for column in batch.columns:
         words = column.dictionary if pa.types.is_dictionary(column.type) else None
         if words is not None and may_be_foreign(words):
-            texts = pa.array([word.rpartition(MARK)[2] if word.startswith(FOREIGN) else word for word in words.to_pylist()],
-                             words.type)
+            texts = pa.array(list(map(shown, words.to_pylist())), words.type)
             column = pa.DictionaryArray.from_arrays(column.indices, texts, ordered=column.type.ordered)
         columns.append(column)
     return pa.RecordBatch.from_arrays(columns, schema=batch.schema) if columns else batch

@@ -4,6 +4,7 @@
 #include "column/nullable.h"
 #include "column/types/label.h"
 #include "frame/expr/build.h"
+#include "io/parquet/encoded_levels.h"
 
 /* ---- keys ---- */
 
@@ -173,6 +174,44 @@ static dk_status keep_schema(const struct parquet_footer *old, struct write_plan
     plan->old_schema = (struct word){kept, kept ? schema.bytes.count : 0};
     writer_deinit(&schema);
     return kept ? DK_OK : error_nomem(err);
+}
+
+/* ---- encoded levels ---- */
+
+/* The last file that has a value decides. The levels are the last columns of a file. */
+static dk_status find_level_form(const struct vector *old, int32_t level, int32_t nlevels,
+                                 enum level_form *out, dk_error *err)
+{
+    const struct dataset_file *files = old->data;
+    *out = LEVEL_FORM_UNKNOWN;
+    for (size_t i = old->count; *out == LEVEL_FORM_UNKNOWN && i-- > 0;) {
+        struct parquet_footer *footer = NULL;
+        DK_TRY(parquet_footer_of(old->memory, files[i].path, &footer, err));
+        int32_t at = footer->nfields - nlevels + level;
+        *out = at < 0 ? LEVEL_FORM_PLAIN : parquet_level_form(footer, &footer->fields[at]);
+        parquet_footer_free(footer);
+    }
+    return DK_OK;
+}
+
+dk_status append_mark_encoded_levels(const struct vector *old, dk_frame frame,
+                                     struct write_plan *plan, struct arena *arena, dk_error *err)
+{
+    const struct index_fields index = frame.expression->rows->index_fields;
+    if (!index.nlevels || plan->file.no_index || plan->file.encoder)
+        return DK_OK;
+    char *marks = arena_strdup(arena, plan->nullables);
+    if (!marks)
+        return error_nomem(err);
+    for (int32_t i = 0; i < index.nlevels; i++) {
+        enum level_form form = LEVEL_FORM_PLAIN;
+        if (type_plain(index.levels[i].type) == DK_CATEGORY)
+            DK_TRY(find_level_form(old, i, index.nlevels, &form, err));
+        if (form == LEVEL_FORM_ENCODED)
+            marks[frame.expression->ncolumns + i] = LEVEL_STAYS_ENCODED;
+    }
+    plan->nullables = marks;
+    return DK_OK;
 }
 
 /* ---- divisions ---- */

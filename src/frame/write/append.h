@@ -18,4 +18,10 @@ dk_status append_check_keys(const struct dataset_file *file, const struct parque
 dk_status append_prepare(const struct dataset_file *last, bool checks_divisions, dk_frame *frame,
                          struct write_plan *plan, struct arena *arena, dk_error *err) DK_NODISCARD;
 
+/* Marks, in `plan->nullables`, the levels that the `old` files (struct dataset_file) have encoded:
+ * see io/parquet/encoded_levels.h.   Errors: DK_ENOMEM, those of reading a file. */
+dk_status append_mark_encoded_levels(const struct vector *old, dk_frame frame,
+                                     struct write_plan *plan, struct arena *arena,
+                                     dk_error *err) DK_NODISCARD;
+
 #endif

@@ -293,7 +293,9 @@ static dk_status make_plan(struct building *building, const char *folder, dk_err
     bool may_be_numbered = plan->is_numbered;
     DK_TRY(write_plan_describe(plan, building->frame, &building->arena, err));
     plan->is_numbered &= may_be_numbered;
-    return DK_OK;
+    if (!options->append)
+        return DK_OK;
+    return append_mark_encoded_levels(&building->old, building->frame, plan, &building->arena, err);
 }
 
 dk_frame dk_to_parquet(dk_frame frame, const char *folder, const dk_to_parquet_options *options)

@@ -4,6 +4,7 @@
 #include "column/kernels/cast/convert.h"
 #include "column/kernels/join/key_filter.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/encoded_levels.h"
 #include "io/parquet/logical_values.h"
 #include "io/parquet/spark_calendar.h"
 #include "io/parquet/statistics_trust.h"
@@ -70,6 +71,8 @@ static int compare_bound(const struct parquet_element *element, dk_type type,
     if (type_is_logical(type))
         return compare_logical(element, type, bound, literal);
     if (!bound.data || view_is_null(literal, 0) || is_text != (literal->type == DK_TEXT))
+        return 0;
+    if (type == DK_CATEGORY && parquet_bound_is_encoded(bound))
         return 0;
     if (is_text)
         return element->physical == PARQUET_BYTES ? compare_words(bound, literal) : 0;

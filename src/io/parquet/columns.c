@@ -5,6 +5,7 @@
 #include "io/csv/name_map.h"
 #include "io/index_names.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/encoded_levels.h"
 #include "io/parquet/int96.h"
 #include "io/parquet/nested.h"
 #include "io/parquet/plan.h"
@@ -431,6 +432,22 @@ static dk_status choose_columns(struct parquet_source *source, const struct foun
     return DK_OK;
 }
 
+/* Marks a column that only some files have encoded. */
+static void unite_level_forms(const struct parquet_source *source, struct parquet_column *column)
+{
+    bool has_form[LEVEL_FORM_ENCODED + 1] = {false};
+    if (column->place != PLACE_FILE || (column->type != DK_TEXT && column->type != DK_CATEGORY))
+        return;
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        const struct parquet_footer *footer = footer_of(source, i);
+        if (footer->labels.ncolumns > 1)
+            has_form[parquet_level_form(footer, parquet_field_of(footer, column))] = true;
+    }
+    column->decodes_entries = has_form[LEVEL_FORM_PLAIN] && has_form[LEVEL_FORM_ENCODED];
+    if (column->decodes_entries)
+        column->type = DK_CATEGORY;
+}
+
 static dk_status find_all(struct parquet_source *source, const dk_warnings *warnings,
                           struct found *found, struct arena *scratch,
                           const dk_parquet_options *options, dk_error *err)
@@ -438,6 +455,8 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
     DK_TRY(find_in_files(source, warnings, found, scratch, options->columns, err));
     DK_TRY(add_keys(source, found, err));
     DK_TRY(find_places(source, found, scratch, err));
+    for (size_t i = 0; i < found->columns.count; i++)
+        unite_level_forms(source, column_at(found, i));
     DK_TRY(make_categories(source, found, options->categories, err));
     DK_TRY(find_labels(source, found, options, err));
     for (size_t i = 0; i < found->columns.count; i++)

@@ -1,5 +1,6 @@
 #include "io/parquet/dictionary.h"
 
+#include "column/kernels/cast/category.h"
 #include "column/logical/date32.h"
 #include "io/parquet/convert.h"
 #include "io/parquet/fill.h"
@@ -95,7 +96,12 @@ static dk_status read_fixed(struct parquet_reader *reader, struct parquet_values
 dk_status parquet_categories_add(struct parquet_reader *reader, const struct view *words,
                                  int32_t *numbers)
 {
-    DK_TRY(word_set_add(&reader->known, words, numbers));
+    struct column *strings = NULL;
+    if (reader->decodes_entries)
+        DK_TRY(category_texts(reader->memory, words, &strings));
+    dk_status status = word_set_add(&reader->known, strings ? &strings->view : words, numbers);
+    column_unref(strings);
+    DK_TRY(status);
     struct view known = vec_view(&reader->known.words);
     if (reader->categories && reader->categories->view.nrows == known.nrows)
         return DK_OK;

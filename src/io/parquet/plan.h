@@ -32,6 +32,8 @@ struct parquet_column {
     bool is_in_files; /* of a path: files have a column of this name, which counts more */
     bool is_index;    /* pandas stored its index in it, which other files may store otherwise */
     bool is_date;
+    /* Its encoded categories are read as strings: see encoded_levels.h. */
+    bool decodes_entries;
     bool is_narrow;     /* date32 that frames show as nanoseconds, so that a far date is an error */
     bool is_nullable;   /* pandas had missing values as <NA> */
     struct loss loss;   /* of reading it from any of the files */

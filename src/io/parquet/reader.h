@@ -62,6 +62,7 @@ struct parquet_reader {
     struct parquet_nested_reader *nested; /* the scan's, which reads in its place; NULL: none */
     struct parquet_values values;
     struct parquet_dictionary dictionary;
+    bool decodes_entries;      /* as in struct parquet_column */
     struct word_set known;     /* of a category: its words so far, */
     struct column *categories; /* as vecs get them */
     struct vec *codes;         /* gets the codes of the rows that are being loaded; NULL: nothing */

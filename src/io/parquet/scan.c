@@ -99,6 +99,7 @@ static dk_status open_reader(struct parquet_scan *scan, int32_t i, dk_error *err
                         column->nested ? NULL : field);
     scan->has_categories |= reads_categories(reader);
     reader->refuses_far_dates = column->is_narrow;
+    reader->decodes_entries = column->decodes_entries;
     reader->pages.input = scan->input;
     reader->pages.path = scan->file->path;
     return field && column->nested ? open_nested(scan, column, field, reader, err) : DK_OK;

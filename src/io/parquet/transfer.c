@@ -51,8 +51,8 @@ static void put_column(struct writer *out, const struct parquet_source *source,
     writer_u32(out, (uint32_t)column->type);
     writer_u8(out, (uint8_t)column->place);
     writer_u32(out, (uint32_t)column->at);
-    writer_u8(out,
-              (uint8_t)(column->is_index | column->is_narrow << 1 | (column->words != NULL) << 2));
+    writer_u8(out, (uint8_t)(column->is_index | column->is_narrow << 1 |
+                             (column->words != NULL) << 2 | column->decodes_entries << 7));
     writer_text(out, column->nested);
     writer_text(out, column->field_name);
     if (column->parent)
@@ -154,6 +154,7 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     column->at = (int32_t)cursor_u32(in);
     uint8_t flags = cursor_u8(in);
     column->is_index = flags & 1;
+    column->decodes_entries = flags & 128;
     column->is_narrow = flags & 2 && column->type == DATE32_TYPE;
     DK_TRY(arena_read_text(&source->arena, in, &column->nested));
     DK_TRY(arena_read_text(&source->arena, in, &column->field_name));

@@ -14,7 +14,7 @@ import pyarrow as pa
 from ... import _abi, _context
 from ..._binding import _errors
 from ..._binding._warnings import Told, advise
-from ..._conversion import _arrow
+from ..._conversion import _arrow, _words
 from .._calls._arguments import name_list
 from .._expression._index_levels import with_labels
 from .._expression._kinds import new_frame
@@ -67,6 +67,14 @@ def one_order(orders: list[tuple[Any, ...]]) -> list[Any] | None:
     return merged if neighbours.issuperset(itertools.pairwise(merged)) else None
 
 
+def as_read(orders: list[tuple[Any, ...]]) -> list[tuple[Any, ...]]:
+    """The categories of each file as the whole folder gives them, if some are encoded: see src/io/parquet/encoded_levels.h."""
+    are_encoded = [any(isinstance(one, str) and one.startswith(_words.FOREIGN) for one in order) for order in orders]
+    if all(are_encoded):
+        return [tuple(_words.categories_of(pd.Index(order))) for order in orders]
+    return [tuple(map(_words.shown, order)) for order in orders] if any(are_encoded) else orders
+
+
 def common_dtype(name: str, first: dict[str, Categories], read: ReadCategories) -> pd.CategoricalDtype | None:
     """The dtype of a column in all files, whose first rows have the categories `first`; None: they agree."""
     shown = {one for one in first.values() if one[0]}
@@ -79,7 +87,7 @@ def common_dtype(name: str, first: dict[str, Categories], read: ReadCategories) 
             paths.setdefault((categories, is_ordered), path)
     if len(paths) < 2 and paths.keys() == shown:
         return None
-    orders = [categories for categories, _ in paths]
+    orders = as_read([categories for categories, _ in paths])
     merged = one_order(orders) if all(is_ordered for _, is_ordered in paths) else None
     if merged is not None:
         return pd.CategoricalDtype(merged, ordered=True)
