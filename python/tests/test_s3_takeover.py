@@ -399,6 +399,20 @@ def test_without_the_right_to_list_no_hidden_input_is_replaced(s3, write, source
     assert read(f"{s3.url}/new", write.__name__) == OLD
 
 
+@pytest.mark.parametrize("source", ["memory", "other files"])
+def test_without_the_right_to_list_persisted_rows_replace_other_files(s3, tmp_path, source):
+    csv(rows_of(OLD), s3.url, {})
+    rows_of(NEW).to_parquet(tmp_path)
+    rows = (rows_of(NEW) if source == "memory" else dd.read_parquet(tmp_path)).persist()
+    own = dd.read_csv(f"{s3.url}/*.csv").persist()
+    s3.proxy.fault = lambda request: "list-type" in request.path and request.refuse(403, "AccessDenied")
+    with pytest.raises(PermissionError, match="may be an input of the write"):
+        csv(dd.concat([rows, own]).persist(), s3.url, {})
+    csv(rows.repartition(npartitions=2).persist(), s3.url, {})
+    s3.proxy.fault = lambda _: False
+    assert read(s3.url, "csv") == NEW
+
+
 def test_without_the_right_to_list_declared_inputs_are_not_hidden(s3, tmp_path):
     csv(rows_of(OLD), s3.url, {})
     rows_of(NEW).to_orc(tmp_path, write_index=False)

@@ -14,6 +14,7 @@
 #include "frame/expr/row_numbers.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/versions.h"
+#include "frame/write/origins.h"
 #include "graph/external.h"
 #include "graph/value.h"
 
@@ -144,7 +145,7 @@ static dk_status keep_provenance(dk_frame frame, struct source *source)
     text_init(&versions, frame.dk->memory);
     dk_status status = versions_list(frame, &versions);
     persisted_set_provenance(source, index_is_known_positional(frame), versions);
-    return status;
+    return status == DK_OK ? origins_record(frame, source) : status;
 }
 
 static dk_frame keep_rows(const struct persisting *persisting, const struct wish *wish)

@@ -11,9 +11,11 @@ struct persisted_rows {
     uint64_t number;
     dk_table *divisions;
     struct text versions;
+    struct text files;
     int64_t expected_nrows;
     enum variation variation;
     bool is_guess;
+    bool knows_files;
     bool index_counts_rows;
     bool index_is_positional;
     bool may_exceed_divisions;
@@ -30,6 +32,7 @@ static void free_results(struct source *self)
     dk_value_unref(source->results);
     dk_table_unref(source->divisions);
     text_deinit(&source->versions);
+    text_deinit(&source->files);
     memory_free(source->memory, source, sizeof(*source));
 }
 
@@ -124,6 +127,8 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->index_counts_rows = false;
     source->index_is_positional = false;
     text_init(&source->versions, memory);
+    text_init(&source->files, memory);
+    source->knows_files = false;
     source->may_exceed_divisions = true;
     return &source->source;
 }
@@ -168,6 +173,19 @@ bool persisted_index_is_positional(const struct source *source)
 const char *persisted_versions(const struct source *source)
 {
     return source_is_persisted(source) ? results_of(source)->versions.data : NULL;
+}
+
+void persisted_set_files(struct source *source, struct text paths)
+{
+    ((struct persisted_rows *)source)->files = paths;
+    ((struct persisted_rows *)source)->knows_files = true;
+}
+
+const struct text *persisted_files(const struct source *source)
+{
+    return source_is_persisted(source) && results_of(source)->knows_files
+               ? &results_of(source)->files
+               : NULL;
 }
 
 void persisted_trust_divisions(struct source *source)

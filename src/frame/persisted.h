@@ -26,6 +26,11 @@ void persisted_set_provenance(struct source *source, bool index_is_positional,
 /* These take any source. NULL: there are no versions. */
 bool persisted_index_is_positional(const struct source *source);
 const char *persisted_versions(const struct source *source);
+/* Records all files that the rows were read from, each path with its zero, before the source is
+ * shared. Takes `paths`. */
+void persisted_set_files(struct source *source, struct text paths);
+/* Takes any source. NULL: they are not known. */
+const struct text *persisted_files(const struct source *source);
 /* Records that no row is outside the divisions, before the source is shared. */
 void persisted_trust_divisions(struct source *source);
 /* Takes any source. */

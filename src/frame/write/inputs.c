@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "frame/ops/operator.h"
+#include "frame/persisted.h"
 #include "frame/write/origins.h"
 #include "io/commit/unstaged.h"
 #include "io/parquet.h"
@@ -123,16 +124,33 @@ static const char *without_scheme(const char *path)
 
 /* With partition_on the names are not known yet. A Parquet file that stays would double its rows.
  */
+static bool is_replaced(const struct overlap *overlap, const char *path, bool may_be_parquet)
+{
+    const struct write_plan *plan = overlap->plan;
+    const char *name = without_scheme(path);
+    if (plan->kind == WRITE_DATASET && (name = fs_below(without_scheme(plan->target), name)))
+        name = plan->keys.count ? fs_name(name) : name;
+    return name &&
+           (sorted_names_have(overlap->written, name) || (plan->keys.count && may_be_parquet));
+}
+
+/* Persisted rows live in memory only, so a failure would lose them with their files. */
+static bool may_hide_replaced(const struct overlap *overlap, const struct source *source)
+{
+    const struct text *paths = persisted_files(source);
+    if (!paths)
+        return origins_are_hidden(source);
+    for (size_t at = 0; at < paths->length; at += strlen(paths->data + at) + 1)
+        if (is_replaced(overlap, paths->data + at, true))
+            return true;
+    return false;
+}
+
 static dk_status refuse_file(void *self, const char *path)
 {
     struct overlap *overlap = self;
-    const struct write_plan *plan = overlap->plan;
-    const char *name = without_scheme(path);
     overlap->has_files = true;
-    if (plan->kind == WRITE_DATASET && (name = fs_below(without_scheme(plan->target), name)))
-        name = plan->keys.count ? fs_name(name) : name;
-    if (!name ||
-        !(sorted_names_have(overlap->written, name) || (plan->keys.count && overlap->is_parquet)))
+    if (!is_replaced(overlap, path, overlap->is_parquet))
         return DK_OK;
     return error_set(
         overlap->err, DK_EIO,
@@ -149,7 +167,7 @@ static dk_status refuse_source(void *self, struct source *source)
     overlap->has_files = false;
     DK_TRY(origins_visit_files(source, refuse_file, overlap));
     /* Readers such as read_orc() are functions, too, but declare all that they read. */
-    overlap->plan->has_hidden_inputs |= !overlap->has_files && origins_are_hidden(source);
+    overlap->plan->has_hidden_inputs |= !overlap->has_files && may_hide_replaced(overlap, source);
     return DK_OK;
 }
 

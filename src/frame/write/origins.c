@@ -1,8 +1,10 @@
 #include "frame/write/origins.h"
 
+#include "column/dictionary.h"
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
 #include "frame/ops/operator.h"
+#include "frame/persisted.h"
 #include "graph/context.h"
 #include "io/fs/fs.h"
 #include "io/table.h"
@@ -129,4 +131,52 @@ bool origins_are_hidden(const struct source *source)
         if (table->names[i] && strcmp(table->names[i], DECLARED_FILES) == 0)
             return true;
     return !table && !source_is_read(source);
+}
+
+/* ---- of persisted rows ---- */
+
+struct recording {
+    struct word_set paths; /* a loop that persists its own result again would repeat them */
+    bool has_files;        /* the current source has named some */
+    bool is_complete;
+};
+
+static dk_status record_file(void *self, const char *path)
+{
+    struct recording *recording = self;
+    const int64_t offsets[2] = {0, (int64_t)strlen(path) + 1};
+    const struct view one = {.type = DK_TEXT, .nrows = 1, .data = path, .offsets = offsets};
+    int32_t number = 0;
+    recording->has_files = true;
+    return word_set_add(&recording->paths, &one, &number);
+}
+
+static dk_status record_source(void *self, struct source *source)
+{
+    struct recording *recording = self;
+    const struct text *known = persisted_files(source);
+    for (size_t at = 0; known && at < known->length; at += strlen(known->data + at) + 1)
+        DK_TRY(record_file(recording, known->data + at));
+    recording->has_files = false;
+    DK_TRY(origins_visit_files(source, record_file, recording));
+    recording->is_complete &= known || recording->has_files || !origins_are_hidden(source);
+    return DK_OK;
+}
+
+dk_status origins_record(dk_frame frame, struct source *persisted)
+{
+    struct recording recording = {.is_complete = true};
+    word_set_init(&recording.paths, frame.dk->memory);
+    dk_status status = origins_visit_sources(frame, record_source, &recording);
+    if (status == DK_OK && recording.is_complete) {
+        const struct vec *found = &recording.paths.words;
+        struct text paths;
+        text_init(&paths, frame.dk->memory);
+        if (found->nrows)
+            text_append(&paths, found->data, found->pool_nbytes);
+        status = text_status(&paths);
+        persisted_set_files(persisted, paths);
+    }
+    word_set_deinit(&recording.paths);
+    return status;
 }

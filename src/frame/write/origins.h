@@ -20,5 +20,8 @@ dk_status origins_visit_files(struct source *source, path_visitor visit, void *s
 bool origins_are_apart(const struct dk_expression *expression, bool may_call);
 /* Whether the rows are persisted, or come from functions such as those of from_map(). */
 bool origins_are_hidden(const struct source *source);
+/* Gives the `persisted` rows of `frame` their persisted_files(), unless a function may have read
+ * others.   Errors: DK_ENOMEM. */
+dk_status origins_record(dk_frame frame, struct source *persisted) DK_NODISCARD;
 
 #endif
