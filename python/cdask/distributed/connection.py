@@ -21,7 +21,7 @@ from .._on_dask._dask_recovery import register_by_own_client
 from .._binding._errors import call
 from .._binding._ignored import warn_of_unused
 from .._binding._waiting import seconds, waited, waited_with
-from . import for_dask, said
+from . import for_dask, said, versions
 from .answers import raised_in
 from .deploy import LocalCluster
 from .futures import Future, done_soon
@@ -84,6 +84,10 @@ class Connection:
         if is_local and self._is_default:
             said.show_earlier_warnings(self)
         register_by_own_client(self)
+        if not is_local:
+            with contextlib.suppress(OSError):  # the next call reports it
+                if text := versions._other_releases(self._ask("identity", _limit=self._timeout)):
+                    log.warning(text)
 
     def _connect(self):
         _tasks.begin()

@@ -4,6 +4,9 @@ import locale
 import os
 import platform
 import sys
+from typing import Any
+
+from .. import _abi
 
 # Pickles that are sent between processes depend on these.
 SHARED = ("numpy", "pandas", "cloudpickle")
@@ -57,3 +60,16 @@ def mismatches(client, workers):
         others = {address: told["packages"].get(name, here) for address, told in workers.items() if told["packages"]}
         lines += [f"{name}: {here} here, {there} on {address}" for address, there in others.items() if there != here]
     return "\n".join(lines)
+
+
+def _other_releases(identity: dict[str, Any]) -> str:
+    """Names the versions if a worker in the scheduler's `identity` has another commit of cdask. Empty: none has."""
+    def commit(version: str) -> str:
+        return version.partition("+")[2].removesuffix(".dirty")
+
+    here = _abi.dk_version().decode()
+    for address, worker in identity.get("workers", {}).items():
+        if commit(there := worker.get("cdask", {}).get("version", here)) != commit(here):
+            return (f"This client has cdask {here}, and the worker {address} has cdask {there}. Dataframes need the same "
+                    "version on both.")
+    return ""

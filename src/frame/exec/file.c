@@ -1,6 +1,7 @@
 #include "frame/exec/file.h"
 
 #include "base/error.h"
+#include "frame/exec/sender.h"
 #include "frame/expr/expression.h"
 #include "graph/task_warn.h"
 #include "graph/value.h"
@@ -33,6 +34,7 @@ static void file_unref(void *object)
 static dk_status put(const void *object, struct writer *out, dk_error *err)
 {
     const struct frame_file *file = object;
+    sender_put(out);
     return source_put(file->source, out, err);
 }
 
@@ -41,11 +43,10 @@ static dk_status pack(dk_context *dk, void *object, dk_value *out, dk_error *err
     return shared_pack(dk, object, put, out, err);
 }
 
-static dk_status read_file(dk_context *dk, const void *bytes, size_t nbytes,
-                           struct frame_file **out, dk_error *err)
+static dk_status read_file(dk_context *dk, struct cursor cursor, struct frame_file **out,
+                           dk_error *err)
 {
     struct source *source = NULL;
-    struct cursor cursor = {bytes, (const char *)bytes + nbytes, false};
     DK_TRY(source_get(dk->memory, &cursor, &source, err));
     if (cursor_left(&cursor)) {
         source_unref(source);
@@ -70,7 +71,11 @@ static dk_status unpack(dk_context *dk, const void *bytes, size_t nbytes, void *
     if (*object)
         return DK_OK;
     struct frame_file *file = NULL;
-    DK_TRY(read_file(dk, bytes, nbytes, &file, err));
+    struct cursor cursor = {bytes, (const char *)bytes + nbytes, false};
+    const char *sender = sender_get(&cursor);
+    dk_status status = read_file(dk, cursor, &file, err);
+    if (status != DK_OK)
+        return sender_explain(sender, status, err);
     *object = shared_add(files, token, &file->shared);
     if (*object != file)
         file_unref(file);

@@ -4,6 +4,7 @@
 #include "column/types/index_codec.h"
 #include "frame/exec/program.h"
 #include "frame/exec/program_errors.h"
+#include "frame/exec/sender.h"
 #include "graph/value.h"
 #include "column/nullable.h"
 
@@ -90,6 +91,7 @@ static void put_sink(struct writer *out, const struct sink *sink)
 dk_status program_put(const struct program *program, struct writer *out, dk_error *err)
 {
     const dk_type *types = program->types.data;
+    sender_put(out);
     writer_u32(out, MAGIC);
     writer_u8(out, program->is_reading);
     writer_u8(out, program->is_analyzed);
@@ -203,11 +205,7 @@ static dk_status get_function(struct reader *reader, struct step *step)
 {
     const char *name = cursor_text(&reader->cursor);
     step->function = name ? function_find(name) : NULL;
-    if (!name || step->function)
-        return DK_OK;
-    return error_set(reader->err, DK_EPARSE,
-                     "unknown function '%s': the query plan comes from another version of cdask",
-                     name);
+    return !name || step->function ? DK_OK : damaged(reader);
 }
 
 static dk_status get_inputs(struct reader *reader, struct step *step)
@@ -358,9 +356,7 @@ static dk_status get_program(struct reader *reader)
 {
     struct program *program = reader->program;
     if (cursor_u32(&reader->cursor) != MAGIC)
-        return error_set(
-            reader->err, DK_EPARSE,
-            "the serialized query plan is invalid, or comes from another version of cdask");
+        return damaged(reader);
     program->is_reading = cursor_u8(&reader->cursor);
     program->is_analyzed = cursor_u8(&reader->cursor);
     program->limit = get_int(reader);
@@ -387,7 +383,8 @@ dk_status program_get(dk_context *dk, const void *bytes, size_t nbytes, struct p
     if (!reader.program)
         return error_nomem(err);
     reader.program->is_stand_in = true;
-    dk_status status = get_program(&reader);
+    const char *sender = sender_get(&reader.cursor);
+    dk_status status = sender_explain(sender, get_program(&reader), err);
     if (status == DK_OK)
         *out = reader.program;
     else

@@ -163,6 +163,41 @@ static void test_damaged_file(void **state)
     dk_close(dk);
 }
 
+static void expect_both_versions(dk_context *dk, const char *type, dk_value bytes)
+{
+    size_t nbytes = 0, version_at = 2 * sizeof(uint32_t);
+    size_t nhead = version_at + strlen(dk_version()) + 1;
+    const char *data = dk_value_data(bytes, &nbytes);
+    char *copy = malloc(nbytes);
+    dk_value object = dk_value_null();
+    dk_error err = {0};
+    memcpy(copy, data, nbytes);
+    copy[version_at] = '9';
+    assert_int_equal(object_unpack(dk, type, copy, nbytes - 1, &object, &err), DK_EPARSE);
+    assert_non_null(strstr(err.message, copy + version_at));
+    assert_non_null(strstr(err.message, dk_version()));
+    assert_int_equal(object_unpack(dk, type, data + nhead, nbytes - nhead - 1, &object, &err),
+                     DK_EPARSE);
+    assert_non_null(strstr(err.message, "0.2.2879 or earlier"));
+    assert_int_equal(object_unpack(dk, type, data, nbytes - 1, &object, &err), DK_EPARSE);
+    assert_null(strstr(err.message, dk_version()));
+    free(copy);
+    dk_value_unref(bytes);
+}
+
+/* Proves that an unreadable plan of another release is refused with both versions. */
+static void test_other_release(void **state)
+{
+    (void)state;
+    struct days days;
+    dk_context *dk = dk_open(NULL);
+    days_make(&days, 2);
+    expect_both_versions(dk, "frame.program", packed_program(dk));
+    expect_both_versions(dk, "frame.file", packed_argument(dk, &days, 2));
+    days_remove(&days);
+    dk_close(dk);
+}
+
 /* Unpacks and packs again in a context of which the n-th allocation fails; true when one did. */
 static bool fail_allocation(const char *type, dk_value bytes, int64_t n)
 {
@@ -258,7 +293,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_one_program),   cmocka_unit_test(test_bytes_stay),
         cmocka_unit_test(test_damage),        cmocka_unit_test(test_damaged_file),
-        cmocka_unit_test(test_out_of_memory), cmocka_unit_test(test_threads),
+        cmocka_unit_test(test_other_release), cmocka_unit_test(test_out_of_memory),
+        cmocka_unit_test(test_threads),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
