@@ -41,5 +41,15 @@ class Importer:
         sys.modules[module.__name__] = sys.modules[PATHS[module.__name__]]
 
 
+def keep_path(*things: Any) -> None:
+    """Pickles these functions or classes by their module's first path, which the clients of every release can import. Call it
+    at the end of that module."""
+    module = sys.modules[things[0].__module__]
+    path = f"cdask.{module.__name__.rpartition('.')[2]}"
+    sys.modules[path] = module  # cloudpickle looks only there
+    for thing in things:
+        thing.__module__ = path
+
+
 def install() -> None:
     sys.meta_path.append(Importer())

@@ -5,6 +5,7 @@ import re
 import traceback
 import types
 
+from .._moved import keep_path
 from .._support._os_errors import os_error
 from ._pickling import Unpickler, pickled, summary, unpickled
 from .._support._redact import without_secrets
@@ -145,3 +146,6 @@ def received_traceback(raised):
     except Exception:
         return None
     return trace if isinstance(trace, types.TracebackType) else None
+
+
+keep_path(bare, linked, rebuilt)

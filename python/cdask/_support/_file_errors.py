@@ -6,6 +6,8 @@ import re
 from pandas.errors import EmptyDataError, MergeError, OutOfBoundsDatetime, ParserError
 from pyarrow import ArrowInvalid
 
+from .._moved import keep_path
+
 
 class EmptyFileError(EmptyDataError, ParserError):
     """A file has no columns."""
@@ -67,3 +69,6 @@ def of_worker(message: str, is_parse_error: bool) -> Exception:
 def missing(message: str) -> Exception:
     """The exception for a column that is not there."""
     return next((kind for words, kind in MISSING.items() if words in message), KeyError)(message)
+
+
+keep_path(EmptyFileError, TextError, CutOffError, NoParquetError, MissingColumnError, MissingParquetColumnError)
