@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import operator
+import os
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -15,6 +16,7 @@ from ...delayed import Delayed, DelayedAttribute, delayed
 # The methods that are called for their effect, so that nobody computes their result.
 OUTPUTS = frozenset("""boxplot hist info plot to_clipboard to_csv to_delta to_excel to_feather to_hdf to_html to_iceberg to_json
     to_latex to_markdown to_orc to_parquet to_pickle to_sql to_stata to_string to_xml""".split())
+PATH_KEYWORDS = ("path", "path_or_buf", "path_or_buffer", "buf", "excel_writer")
 BINARY = "add sub mul truediv floordiv mod pow matmul and or xor".split()
 OPERATORS = *BINARY, *(f"r{name}" for name in BINARY), *"eq ne lt le gt ge neg pos abs invert getitem".split()
 
@@ -68,7 +70,15 @@ class TableAttribute(DelayedAttribute, DelayedTable):
         while type(table) is TableAttribute:
             table, path = table._owner, f"{table._attribute}.{path}"
         table, args, kwargs = _collections.compute(table, args, kwargs, **compute_kwargs or {})
+        if self._attribute.startswith("to_") and self._attribute not in ("to_sql", "to_iceberg"):
+            make_folder_for(args[0] if args else next((kwargs[name] for name in PATH_KEYWORDS if name in kwargs), None))
         return delayed(operator.attrgetter(path)(table)(*args, **kwargs))
+
+
+def make_folder_for(target: Any) -> None:
+    """Dask's writers make the folder of a local file, and pandas' do not."""
+    if isinstance(target, (str, os.PathLike)) and "://" not in (path := os.fsdecode(target).removeprefix("file://")):
+        os.makedirs(os.path.dirname(os.path.expanduser(path)) or ".", exist_ok=True)
 
 
 @_replay.recorded
