@@ -3,6 +3,7 @@
 #ifndef CDASK_BINDING_H
 #define CDASK_BINDING_H
 
+#include <cdask/frame.h>
 #include <cdask/value.h>
 
 #ifdef __cplusplus
@@ -22,6 +23,12 @@ DK_API dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes)
  * to 16 bytes. Null: the part is valid only during the call, and must be copied.
  * Ownership: borrowed from the parts. */
 DK_API dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
+
+/* For a series with DK_NULLS_LIKELY, returns a series that has a null if and only if pandas would
+ * hold the first as floats. That is `series` itself if none of its nulls can have been filled or
+ * dropped, and else the column in which they arise, such as that of a left join.
+ * Errors (carried): DK_EINVAL (it is no series), DK_ENOTSUP (no one column tells). */
+DK_API dk_frame dk_null_origin(dk_frame series);
 
 /* Writes a 128-bit hash of the bytes to `out`, as 32 hexadecimal digits and a NUL. It is fast, and
  * not cryptographic. */

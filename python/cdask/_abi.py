@@ -731,6 +731,7 @@ functions(
     keep,
     dk_parts_copy=(dk_status, POINTER(dk_parts), c_void_p, c_size_t),
     dk_part_owner=(dk_value, POINTER(dk_part), c_size_t, c_size_t),
+    dk_null_origin=of_frame,
 )
 functions(
     release,

@@ -2,10 +2,15 @@
 
 #include <math.h>
 
+#include <cdask/binding.h>
+
 #include "column/logical/types.h"
 #include "column/nullable.h"
+#include "frame/expr/build.h"
 #include "frame/expr/origins.h"
+#include "frame/expr/unset.h"
 #include "frame/ops/operator.h"
+#include "frame/persisted.h"
 
 static void raise_to(enum nulls *nulls, enum nulls least)
 {
@@ -203,4 +208,98 @@ void nulls_of_source(struct col *column, const struct col *persisted)
     bool is_derived = persisted->kind != COL_SOURCE || !persisted->rows || persisted->rows->regroup;
     if (persisted->nulls >= (is_derived ? NULLS_UNSEEN : NULLS_POSSIBLE))
         inherit(column, persisted, NULLS_LIKELY);
+}
+
+/* ---- where nulls arise ---- */
+
+/* How a column gets the nulls of its direct inputs. */
+struct null_flow {
+    const struct col *input; /* the one that is likely to have some; NULL: none is */
+    bool is_unclear;         /* several are, or the step adds nulls to those of `input` */
+    bool keeps_all;
+};
+
+static void add_flow(struct null_flow *flow, const struct col *input, bool adds_nulls)
+{
+    if (!input || input->nulls < NULLS_LIKELY || input->kind == COL_LITERAL)
+        return;
+    flow->is_unclear |= adds_nulls || (flow->input && flow->input != input);
+    flow->input = input;
+}
+
+static struct null_flow flow_of_call(const struct col *call)
+{
+    enum null_rule rule = call->function->nulls;
+    struct null_flow flow = {.keeps_all = rule == NULLS_UNCHANGED || rule == NULLS_OF_CAST};
+    bool adds_nulls = !flow.keeps_all && rule != NULLS_OF_OPERANDS && rule != NULLS_OF_CHOICE;
+    for (int32_t i = 0; i < call->ninputs; i++)
+        adds_nulls |= call->inputs[i]->kind == COL_LITERAL && call->inputs[i]->nulls != NULLS_NONE;
+    for (int32_t i = 0; i < call->ninputs; i++)
+        add_flow(&flow, call->inputs[i], adds_nulls);
+    return flow;
+}
+
+static struct null_flow flow_of_output(const struct col *column, const struct regroup *regroup)
+{
+    const struct row_operator *op = regroup->operator;
+    struct null_flow flow = {.keeps_all =
+                                 op->repartitions || op->kind == OPERATOR_SORT ||
+                                 op->kind == OPERATOR_RESET_INDEX ||
+                                 (op->kind == OPERATOR_JOIN && regroup->join.how == HOW_LEFT)};
+    for (int32_t i = 0; i < regroup->ninputs; i++)
+        add_flow(&flow, origin_in_input(regroup, column->number, i),
+                 op->adds_nulls || op->kind == OPERATOR_CONCAT || is_optional(regroup, i));
+    return flow;
+}
+
+static struct null_flow flow_of(const struct col *column)
+{
+    struct null_flow flow = {.keeps_all = column->kind == COL_CARRIED};
+    if (column->kind == COL_CALL)
+        return flow_of_call(column);
+    if (column->kind == COL_SOURCE && column->rows->regroup)
+        return flow_of_output(column, column->rows->regroup);
+    if (column->kind == COL_SOURCE)
+        flow.is_unclear =
+            column->rows->kind != ROWS_SOURCE || source_is_persisted(column->rows->source);
+    else if (column->a)
+        add_flow(&flow, column->a, column->kind == COL_ALIGNED);
+    else
+        flow.is_unclear = true;
+    return flow;
+}
+
+/* NULL: there is none. A source's nulls are as good as certain, so it is not read for them. */
+static const struct col *null_origin(const struct col *column)
+{
+    const struct col *origin = column;
+    bool keeps_all = true;
+    struct null_flow flow = flow_of(origin);
+    for (; flow.input && !flow.is_unclear; flow = flow_of(origin)) {
+        keeps_all &= flow.keeps_all;
+        origin = flow.input;
+    }
+    if (flow.is_unclear || !origin->rows)
+        return NULL;
+    if (keeps_all)
+        return column;
+    return origin->kind == COL_SOURCE && !origin->rows->regroup ? NULL : origin;
+}
+
+dk_frame dk_null_origin(dk_frame series)
+{
+    NEED_FRAMES(series);
+    building_begin(series.dk);
+    if (series.expression->error)
+        return hand_out(series);
+    if (series.expression->shape != SHAPE_SERIES)
+        return hand_out(frame_fail(series.dk, DK_EINVAL, "null_origin: needs a series"));
+    const struct col *origin = null_origin(series.expression->columns[0]);
+    if (!origin)
+        return hand_out(
+            frame_fail(series.dk, DK_ENOTSUP,
+                       "null_origin: no one column shows whether this one has had nulls"));
+    if (origin == series.expression->columns[0])
+        return hand_out(series);
+    return hand_out(frame_series(series.dk, origin->rows, series.expression->names[0], origin));
 }

@@ -205,6 +205,17 @@ static dk_status categories_before_join(dk_context *dk, struct trial *trial)
     return compute_rows(dk_drop_duplicates(names, (dk_names){0}, DK_KEEP_FIRST, true), 3);
 }
 
+/* All four rows of the join, though the filter drops them. */
+static dk_status origin_of_nulls(dk_context *dk, struct trial *trial)
+{
+    dk_status status = DK_OK;
+    dk_frame a = numbers(dk, "k", "a", 4, 2, &status), b = numbers(dk, "k", "b", 3, 3, &status);
+    (void)trial;
+    DK_TRY(status);
+    dk_frame joined = dk_col(left_join_on(a, b, "k"), "b");
+    return compute_rows(dk_null_origin(dk_filter(joined, dk_isna(joined))), 4);
+}
+
 /* The three numbers that became categories, though the join keeps two. */
 static dk_status numbers_of_categories(dk_context *dk, struct trial *trial)
 {
@@ -320,6 +331,7 @@ static const struct scenario scenarios[] = {
     {"chain_of_filters", chain_of_filters},
     {"numbered_rows", numbered_rows},
     {"categories_before_join", categories_before_join},
+    {"origin_of_nulls", origin_of_nulls},
     {"numbers_of_categories", numbers_of_categories},
     {"partial_groups", partial_groups},
 };

@@ -19,7 +19,7 @@ from ..._conversion._pandas_schema import as_for_user, plain_labels, receiving
 from ..._on_dask._dask_protocol import is_dask_collection
 from ...delayed import Delayed, collect, delayed
 from .._calls._from_memory import from_pandas
-from .._calls._gaps import for_function
+from .._calls._narrow_integers import for_blocks
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
 from .._support._typed import Typed
@@ -206,7 +206,7 @@ class Overlapping(Collection):
         -------
         list of Delayed
         """
-        rows = for_function(self)
+        rows = for_blocks(self)
         first, *later = _replay.history(rows._types())
         return [delayed(narrowed)(part, first) if later else delayed(part) for part in rows.partitions]
 

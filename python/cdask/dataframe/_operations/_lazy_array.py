@@ -12,6 +12,7 @@ import pandas as pd
 from ..._computing import _replay
 from ...delayed import Delayed, delayed
 from .._calls._gaps import for_function
+from .._calls._narrow_integers import for_blocks, hidden_nulls, to_numpy
 from .._calls._same_rows import is_beside
 from .._expression._kinds import ScalarBase
 from .._functions._methods import Method
@@ -360,7 +361,11 @@ class Shape(Delayed):
 
 def array_of(rows: Any, method: str, *args: Any, **kwargs: Any) -> Array:
     """What a method of pandas gives for all rows."""
-    made, example = delayed(Method(None, method))(rows, *args, **kwargs), getattr(rows._example(), method)(*args, **kwargs)
+    if method == "to_numpy" and (had_nulls := hidden_nulls(rows)):
+        made, rows = delayed(to_numpy)(rows, *had_nulls.values()), for_blocks(rows)
+    else:
+        made = delayed(Method(None, method))(rows, *args, **kwargs)
+    example = getattr(rows._example(), method)(*args, **kwargs)
     found = as_array(made, _replay.snapshot(rows) if method == "to_numpy" else None, example)  # `rows` may be assigned to later
     found._is_elementwise = True
     return found

@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._calls._gaps import for_function
+from .._calls._narrow_integers import for_blocks
 from .._expression._collections import Collection
 from ._arrow_stream import pandas_batches
 from ._dask_collections import array_of as dask_array_of
@@ -46,7 +46,7 @@ class Arrays(Collection):
     @property
     def values(self) -> Array:
         """The values as a lazy array. It is computed by compute(), or when NumPy converts it."""
-        return array_of(for_function(self), "to_numpy")
+        return array_of(self, "to_numpy")
 
     def to_dask(self) -> Any:
         """Converts to a Dask collection, for libraries that require Dask's own classes.
@@ -90,8 +90,8 @@ class Arrays(Collection):
             `lengths` does not have one entry per partition.
         """
         if package("array") is None:
-            return array_of(for_function(self), "to_numpy")
-        return dask_array_of(for_function(self), values_of, lengths=lengths, meta=meta)
+            return array_of(self, "to_numpy")
+        return dask_array_of(for_blocks(self), values_of, lengths=lengths, meta=meta)
 
     def to_bag(self, index: bool = False, format: str = "tuple") -> Any:
         """Converts the rows to a Dask bag. See :func:`to_bag`.
