@@ -357,12 +357,17 @@ def moment(rows: Any, order: int) -> Any:
     return reduced((rows - reduced(rows, "mean")) ** order, "mean")
 
 
-def check_shape(name: str, rows: Any, nan_policy: str) -> None:
+def for_moments(name: str, rows: Any, nan_policy: str) -> Any:
+    """`rows`, with floats for decimals and for numeric extension dtypes."""
     if nan_policy not in ("propagate", "omit"):
         raise NotImplementedError(f"{name}(nan_policy={nan_policy!r}) is not supported: missing values are always skipped")
+    floats = {}
     for column, of in zip(rows._names(), rows._types()):
-        if of.kind not in NUMBERS:
+        if of.kind == "c" or of.kind not in NUMBERS and not pd.api.types.is_numeric_dtype(of):
             raise unsupported(column, of, name)
+        if of.kind not in NUMBERS:
+            floats[column] = "float64"
+    return rows.astype(floats if rows.ndim == 2 else "float64") if floats else rows
 
 
 def skewness(self: Any, axis: Any = 0, bias: bool = DEFAULT_TRUE, nan_policy: str = "propagate",
@@ -370,8 +375,7 @@ def skewness(self: Any, axis: Any = 0, bias: bool = DEFAULT_TRUE, nan_policy: st
     if is_of_rows(self, axis):
         warn_of_unused("skew", {"bias": bias or None}, "axis=1 always corrects for bias")
         return of_rows("skew", self, numeric_only=numeric_only)
-    rows = along(self, axis, numeric_only)
-    check_shape("skew", rows, nan_policy)
+    rows = for_moments("skew", along(self, axis, numeric_only), nan_policy)
     found = moment(rows, 3) / moment(rows, 2) ** 1.5
     if bias:
         return found
@@ -386,8 +390,7 @@ def kurtosis(self: Any, axis: Any = 0, fisher: bool = True, bias: bool = DEFAULT
         if not fisher:
             warn_of_unused("kurtosis", {"fisher": fisher}, "axis=1 gives the excess kurtosis, to which you can add 3")
         return of_rows("kurt", self, numeric_only=numeric_only)
-    rows = along(self, axis, numeric_only)
-    check_shape("kurtosis", rows, nan_policy)
+    rows = for_moments("kurtosis", along(self, axis, numeric_only), nan_policy)
     found = moment(rows, 4) / moment(rows, 2) ** 2
     if not bias:
         n = reduced(rows, "count")
