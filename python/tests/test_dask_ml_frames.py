@@ -1,6 +1,7 @@
 """dask-ml splits, fits and predicts cdask's dataframes and their values, and keeps the partitions."""
 import pickle
 
+import dask.array
 import dask.dataframe
 import numpy as np
 import pandas as pd
@@ -114,3 +115,14 @@ def test_searches_keep_their_methods_and_can_be_pickled(df):
     assert pickle.loads(pickle.dumps(search)).best_params_ == {"alpha": 1}
     for function in (metrics.r2_score, metrics.regression.r2_score, model_selection.train_test_split):
         assert pickle.loads(pickle.dumps(function)) is function
+
+
+@forms
+def test_predictions_have_numpys_methods_too(df, form):
+    fitted = LogisticRegression().fit(form(DATA[X]), DATA.y)
+    found, wanted = wrappers.ParallelPostFit(fitted).predict_proba(form(df[X])), fitted.predict_proba(form(DATA[X]))
+    for use in (lambda p: p.round(3).tolist(), lambda p: (p[:, 1] > 0.5).tolist(), lambda p: np.argmax(p, axis=1).tolist(),
+                lambda p: p[:, 0].argsort().tolist(), lambda p: f"{p.max():.2f}", lambda p: round(p[0, 0], 2),
+                lambda p: set(p.argmax(1))):
+        assert use(found) == use(wanted)
+    assert_allclose((dask.array.ones(2) * found - dask.array.zeros(2)).compute(), wanted)

@@ -84,9 +84,10 @@ BY_PARTITION = ("ensemble", "wrappers")  # they call an estimator of scikit-lear
 def called_with(function: Callable, things: list[Any], keywords: dict[str, Any]) -> Any:
     """The last of `things` replace the values of `keywords`."""
     from ..dataframe._operations._dask_collections import own_rows
+    from ._predictions import with_numpy_methods
     count = len(things) - len(keywords)
     made = function(*things[:count], **dict(zip(keywords, things[count:], strict=True)))
-    return list(map(own_rows, made)) if type(made) is list else own_rows(made)
+    return [with_numpy_methods(own_rows(one)) for one in made] if type(made) is list else with_numpy_methods(own_rows(made))
 
 
 def without_empty_partitions(thing: Any, lengths: tuple[int, ...]) -> Any:

@@ -31,7 +31,7 @@ def package(name: str) -> Any:
 
 
 def is_dask_array(thing: Any) -> bool:
-    return type(thing).__module__.partition(".")[0] == "dask" and hasattr(thing, "numblocks")
+    return any(kind.__module__.startswith("dask.") for kind in type(thing).__mro__) and hasattr(thing, "numblocks")
 
 
 def is_array(thing: Any) -> bool:
