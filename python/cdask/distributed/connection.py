@@ -85,7 +85,7 @@ class Connection:
             said.show_earlier_warnings(self)
         register_by_own_client(self)
         if not is_local:
-            with contextlib.suppress(OSError):  # the next call reports it
+            with contextlib.suppress(Exception):  # the next call reports a lost connection
                 if text := versions._other_releases(self._ask("identity", _limit=self._timeout)):
                     log.warning(text)
 
