@@ -12,7 +12,7 @@ from ._support import _upcalls
 @functools.partial(_replay.recorded, has_outputs=False)
 def reduce_lazy(lazy: Any) -> Any:
     from .distributed import adopted
-    return adopted.adopted, adopted.described(lazy)
+    return adopted.adopted, adopted.described(lazy), adopted._state_of(lazy)
 
 
 def run_on_worker(address: str, function: Any, *args: Any) -> Any:

@@ -307,6 +307,7 @@ class Series(SeriesFamilies, Labels, SeriesAxes, SeriesRanking, Transformed, Ser
 
     dtypes = SeriesBase.dtype
     astype, __invert__ = keeping_arrays(Casting.astype), keeping_arrays(Operators.__invert__)
+    _kept, copy = keeping_arrays(Rows._kept), keeping_arrays(Rows.copy)
     __and__, __or__, __xor__ = map(keeping_arrays, (Operators.__and__, Operators.__or__, Operators.__xor__))
 
     @property

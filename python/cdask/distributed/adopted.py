@@ -1,8 +1,11 @@
 """Collections in pickles. Persisted ones are rebuilt from their futures by other clients of the same cluster; others take their
 values along."""
+import contextlib
 import itertools
 import operator
 import sys
+import types
+from typing import Any
 
 from .. import _abi, _compute
 from .._conversion import _arrow, _values
@@ -37,6 +40,16 @@ def described(lazy):
     if not is_kept:  # the files that tell are out of reach afterwards
         description["index_is_positional"] = _abi.dk_frame_index_is_positional(lazy._frame)
     return type(lazy), description, divisions, results
+
+
+def _state_of(lazy: Any) -> tuple[None, dict[str, Any]] | None:
+    """The attributes that change a collection's results and that the library does not know, as pickle sets them."""
+    found = {}
+    for name in "_is_array", "_is_count", "_mapped_divisions", "_name":
+        with contextlib.suppress(AttributeError):
+            if isinstance(slot := getattr(type(lazy), name), types.MemberDescriptorType):
+                found[name] = slot.__get__(lazy)
+    return (None, found) if found else None
 
 
 def count_results(lazy):
