@@ -46,7 +46,7 @@ sanitize: ## all differential, format and allocation tests on the verifying buil
 	@tools/bootstrap.sh check
 	@$(CHECK) sanitize
 
-compat:  ## the Python tests of the last release, or of RELEASE=commit, on today's build; or the files ONLY=csv,joins
+compat:  ## the Python tests of the last release, or of RELEASE=commit, on today's build, and both builds together; or ONLY=upgrade,csv
 	@tools/bootstrap.sh servers
 	@$(CHECK) compat "$(ONLY)"
 
@@ -131,7 +131,7 @@ install: ## install under PREFIX (/usr/local), staged under DESTDIR
 clean:   ## remove what was built; the Python environment stays
 	@rm -rf build/dev build/asan build/tsan build/fuzz build/release build/wheel \
 	    build/check build/docs build/manylinux build/aarch64 build/aarch64-sysroot \
-	    build/compat build/coverage build/portable build/macos build/macos-tools dist
+	    build/compat build/releases build/coverage build/portable build/macos build/macos-tools dist
 
 help:    ## this list
 	@sed -n 's/^\([a-z0-9-]*\): *## */\1\t/p' $(MAKEFILE_LIST) | expand -t 14

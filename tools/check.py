@@ -20,9 +20,8 @@ from functools import partial
 
 import environments
 import interpreters
-from checks import c_tests, products, sources
+from checks import c_tests, compat, products, sources
 from checks.c_tests import build
-from checks.compat import earlier_tests
 from checks.measured import forget_counts, measured_tests
 from checks.outcome import RESULTS, files, run
 from checks.python_tests import install_wheel, run_pytest, tests_of_the_tree, tests_of_the_wheel
@@ -117,7 +116,17 @@ def sanitize_steps() -> Steps:
 
 
 def compat_steps(words: list[str]) -> Steps:
-    return Steps({}, {"build release": [partial(build, "release")]}, earlier_tests(words), {}, {})
+    release = compat.chosen_release()
+    builds: Named = {"build release": [partial(build, "release")]}
+    tests: Named = {}
+    if parts := compat.tests_of_both(release, words):
+        builds[f"build {release}"] = [partial(compat.build_release, release)]
+        tests[f"upgrade from {release}"] = parts
+    if parts := compat.earlier_tests(release, words):
+        tests[f"tests of {release}"] = parts
+    if not tests:
+        sys.exit(f"No test file of {release} or of tests/upgrade has one of these in its name: {', '.join(words)}")
+    return Steps({}, builds, tests, {}, {})
 
 
 def coverage_steps(words: list[str]) -> Steps:

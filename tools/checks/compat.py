@@ -1,55 +1,84 @@
-"""`make compat`: the Python tests of an earlier release, as they were, on today's package and library."""
+"""`make compat`: the Python tests of an earlier release on today's build, and tests that run both builds together."""
 from __future__ import annotations
 
 import os
-import re
 import shlex
 import shutil
 import sys
 from functools import partial
+from pathlib import Path
 
 from layers import ROOT
 
-from .outcome import BUILD, Part, run
-from .python_tests import OF_THE_CHECKOUT, batches, run_pytest
+from .outcome import BUILD, Outcome, Part, files, one_test, run
+from .python_tests import OF_THE_CHECKOUT, Setting, batches, run_pytest
 
 TREE = BUILD / "compat"
+BUILDS = BUILD / "releases"
+RELEASES = ROOT / "tests/releases.txt"
 CORRECTED = ROOT / "tests/corrected.txt"
 
 
-def latest_release() -> str:
-    return str(re.findall(r"\d \(`(\w+)`\)", (ROOT / "docs/compatibility.md").read_text())[-1])
+def rows_of(path: Path) -> list[tuple[str, str]]:
+    """The first word of each line, and the rest."""
+    return [line.partition(" ")[::2] for line in path.read_text().splitlines() if line and not line.startswith("#")]
+
+
+def chosen_release() -> str:
+    """The commit that $RELEASE names, also by its version, or else the last release."""
+    commits = dict(rows_of(RELEASES))
+    name = os.environ.get("RELEASE") or list(commits)[-1]
+    ok, output = run("git", "rev-parse", "--short=8", "--verify", "--end-of-options", f"{commits.get(name, name)}^{{commit}}")
+    if not ok:
+        sys.exit(f"{output}The release {name} is needed. In a shallow clone, `git fetch --unshallow` brings it.")
+    return output.strip()
+
+
+def extract(release: str, folder: Path, *options: str) -> None:
+    """The files get the time of the commit, so extracting them again leaves a build up to date."""
+    (folder / "build").mkdir(parents=True, exist_ok=True)
+    archive = folder / "release.tar"
+    for command in (("git", "archive", "--output", archive, release),
+                    ("tar", "--extract", "--file", archive, "--directory", folder, *options)):
+        ok, output = run(*command)
+        if not ok:
+            sys.exit(output)
+    archive.unlink()
+
+
+def build_release(release: str) -> Outcome:
+    """Its library and command, without optimization, which takes a fraction of the time."""
+    extract(release, BUILDS / release)
+    ok, output = run("cmake", "-S", BUILDS / release, "--preset", "release", "-DCMAKE_C_FLAGS_RELEASE=-O0", "-DCDASK_BENCH=OFF")
+    if ok:
+        ok, output = run("ninja", "-C", BUILDS / release / "build/release", "cdask_shared", "cdask")
+    return one_test(ok, output)
 
 
 def unpack(release: str) -> None:
     """The release's tree, in which the package and the build are links to today's."""
     shutil.rmtree(TREE, ignore_errors=True)
-    (TREE / "build").mkdir(parents=True)
-    archive = TREE / "release.tar"
-    ok, output = run("git", "archive", "--output", archive, "--end-of-options", release)
-    if not ok:
-        sys.exit(f"{output}The commit {release} is needed. In a shallow clone, `git fetch --unshallow` brings it.")
-    ok, output = run("tar", "--extract", "--file", archive, "--directory", TREE, "--exclude", "python/cdask")
-    if not ok:
-        sys.exit(output)
+    extract(release, TREE, "--exclude", "python/cdask")
     for path in "python/cdask", "build/release", "build/venv", "build/venv-2022", "build/conda":
         (TREE / path).symlink_to(ROOT / path)
 
 
 def corrected_tests(release: str) -> list[str]:
     """Those that are listed for this release or a later one."""
-    rows = [line.split(maxsplit=1) for line in CORRECTED.read_text().splitlines() if line and not line.startswith("#")]
-    return [test for last, test in rows if run("git", "merge-base", "--is-ancestor", release, last)[0]]
+    return [test for last, test in rows_of(CORRECTED) if run("git", "merge-base", "--is-ancestor", release, last)[0]]
 
 
-def earlier_tests(words: list[str]) -> dict[str, list[Part]]:
-    """`words` choose files by their names. $RELEASE chooses the commit."""
-    release = os.environ.get("RELEASE") or latest_release()
+def earlier_tests(release: str, words: list[str]) -> list[Part]:
+    """`words` choose files by their names."""
     unpack(release)
     paths = [path for path in sorted(TREE.glob("python/tests/**/test_*.py"))
              if path.stem not in OF_THE_CHECKOUT and any(word in path.name for word in words or [""])]
-    if not paths:
-        sys.exit(f"No test file of {release} has one of these in its name: {', '.join(words)}")
     options = ["-c", str(TREE / "pyproject.toml"), "-o", f"pythonpath={shlex.quote(str(ROOT / 'tests/plugins'))}",
                *(f"--deselect=python/tests/{test}" for test in corrected_tests(release))]
-    return {f"tests of {release}": [partial(run_pytest, batch, *options) for batch in batches(paths)]}
+    return [partial(run_pytest, batch, *options) for batch in batches(paths)]
+
+
+def tests_of_both(release: str, words: list[str]) -> list[Part]:
+    setting = Setting("upgrade", {"CDASK_OLD_TREE": str(BUILDS / release)})
+    return [partial(run_pytest, [path], setting=setting) for path in files("tests/upgrade/test_*.py")
+            if any(word in path.name for word in words or [""])]
