@@ -12,7 +12,8 @@ from ._support import _upcalls
 @functools.partial(_replay.recorded, has_outputs=False)
 def reduce_lazy(lazy: Any) -> Any:
     from .distributed import adopted
-    return adopted.adopted, adopted.described(lazy), adopted._state_of(lazy)
+    call, state = (adopted.adopted, adopted.described(lazy)), adopted._state_of(lazy)
+    return (*call, state) if state else call
 
 
 def run_on_worker(address: str, function: Any, *args: Any) -> Any:
