@@ -15,6 +15,10 @@ static dk_status unpack_levels(struct arena *arena, const dk_table *table, struc
 {
     const struct level *levels = table->index_fields.levels;
     int32_t nlevels = table->index_fields.nlevels;
+    if (!nlevels) {
+        *out = table_index_column(table);
+        return *out ? DK_OK : error_nomem(err);
+    }
     dk_type *types = arena_alloc(arena, (size_t)nlevels * sizeof(*types));
     if (!types)
         return error_nomem(err);
@@ -48,7 +52,8 @@ static const char *numbered_name(struct arena *arena, const char *pattern, int32
 static dk_status spread(struct arena *arena, const dk_table *table, const char *unnamed, bool first,
                         dk_table **out, dk_error *err)
 {
-    int32_t nlevels = table->index_fields.nlevels, count = table->ncolumns + nlevels;
+    struct index_fields fields = table->index_fields;
+    int32_t nlevels = dk_table_index_nlevels(table), count = table->ncolumns + nlevels;
     int32_t own = first ? nlevels : 0, at = first ? 0 : table->ncolumns;
     const char **names = arena_calloc(arena, (size_t)count * sizeof(*names));
     struct column **columns = arena_calloc(arena, (size_t)count * sizeof(*columns));
@@ -59,7 +64,7 @@ static dk_status spread(struct arena *arena, const dk_table *table, const char *
         columns[own + i] = table->columns[i];
     }
     for (int32_t i = 0; i < nlevels; i++) {
-        const char *name = table->index_fields.levels[i].name;
+        const char *name = fields.nlevels ? fields.levels[i].name : fields.name;
         names[at + i] = name || !unnamed ? name : numbered_name(arena, unnamed, i);
         if (unnamed && !names[at + i])
             return error_nomem(err);
@@ -130,17 +135,9 @@ int32_t dk_table_index_nlevels(const dk_table *table)
 
 dk_status dk_table_index_levels(dk_table *table, dk_table **out, dk_error *err)
 {
-    if (table->index_fields.nlevels) {
-        const dk_table only_index = {.memory = table->memory,
-                                     .nrows = table->nrows,
-                                     .index_fields = table->index_fields,
-                                     .index = table->index};
-        return levels_spread(&only_index, NULL, false, out, err);
-    }
-    struct column *index = table_index_column(table);
-    dk_status status = index ? table_new(table->memory, table->nrows, 1, &table->index_fields.name,
-                                         &index, NULL, NULL, false, out)
-                             : DK_ENOMEM;
-    column_unref(index);
-    return status == DK_OK ? DK_OK : error_nomem(err);
+    const dk_table only_index = {.memory = table->memory,
+                                 .nrows = table->nrows,
+                                 .index_fields = table->index_fields,
+                                 .index = table->index};
+    return levels_spread(&only_index, NULL, false, out, err);
 }

@@ -123,11 +123,11 @@ struct text;
 #define CSV_PRECISIONS "-Dsmun" /* no such column; days; seconds to nanoseconds */
 
 /* Appends what the rows of `table` need.   Errors: DK_ENOMEM, DK_EPARSE. */
-dk_status csv_find_precisions(const dk_table *table, bool no_index, struct text *out,
+dk_status csv_find_precisions(dk_table *table, bool no_index, struct text *out,
                               dk_error *err) DK_NODISCARD;
 /* The finer one; others than those above count as '-'. */
 char csv_finer_precision(char a, char b);
-/* Appends `table` as pandas' to_csv writes it: floats as the shortest text that reads back to the
+/* Appends the columns as pandas' to_csv does: floats as the shortest text that reads back to the
  * same double (repr), timestamps with at least these precisions (NULL: none), fields quoted where
  * needed. */
 dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *options, bool with_header,

@@ -5,7 +5,6 @@
 
 #include "base/plain.h"
 #include "column/kernels/cast/category.h"
-#include "column/levels.h"
 #include "column/verify.h"
 #include "io/csv.h"
 #include "io/last_line.h"
@@ -117,44 +116,27 @@ static dk_status finish_encoding(enum text_codec codec, dk_status status, struct
     return status;
 }
 
-/* category_plain_table(), also for the levels of the index. */
-static dk_status plain_rows(dk_table *rows, dk_table **out)
-{
-    bool has_categories = false;
-    for (int32_t i = 0; i < rows->index_fields.nlevels; i++)
-        has_categories |= type_plain(rows->index_fields.levels[i].type) == DK_CATEGORY;
-    if (!has_categories)
-        return category_plain_table(rows, out);
-    dk_table *spread = NULL, *plain = NULL;
-    DK_TRY(levels_spread(rows, NULL, false, &spread, NULL));
-    dk_status status = category_plain_table(spread, &plain);
-    if (status == DK_OK && plain == spread)
-        *out = dk_table_ref(rows);
-    else if (status == DK_OK)
-        status = levels_gather(plain, rows->index_fields.nlevels, out);
-    dk_table_unref(plain);
-    dk_table_unref(spread);
-    return status;
-}
-
 dk_status target_encode(const struct target_type *type, const char *path, dk_table *rows,
                         const dk_file_options *options, struct encoding_hints hints,
                         struct encoded *out, dk_error *err)
 {
-    dk_table *shown = NULL, *plain = NULL;
+    dk_table *flat = NULL, *plain = NULL;
+    dk_status status = DK_OK;
+    /* This comes before the schema is taken: only the rows have all categories of a level. */
+    DK_TRY(index_to_columns(rows, options->no_index ? INDEX_OMITTED : type->index_position, &flat,
+                            err));
     encoded_init(out, rows);
     out->hints = hints;
-    dk_status status =
-        options->no_index ? table_relabel(rows, 0, INDEX_UNNAMED, NULL, &shown) : DK_OK;
-    if (status == DK_OK && type->keeps_categories)
-        plain = dk_table_ref(shown ? shown : rows);
-    else if (status == DK_OK)
-        status = plain_rows(shown ? shown : rows, &plain);
+    out->nlevels = flat->ncolumns - rows->ncolumns;
+    if (type->keeps_categories)
+        plain = dk_table_ref(flat);
+    else
+        status = category_plain_table(flat, &plain);
     if (status == DK_OK)
         status = table_window(plain, 0, 0, &out->schema);
     status = status == DK_OK ? type->encode(plain, options, out, err) : error_nomem(err);
     dk_table_unref(plain);
-    dk_table_unref(shown);
+    dk_table_unref(flat);
     return finish_encoding(codec_of(type, path, options), status, out, err);
 }
 
@@ -256,13 +238,16 @@ static dk_status write_zip_end(struct target *target, bool is_front, dk_error *e
 }
 
 /* All rows of a file have the same columns. */
-static dk_status check_schema(const struct target *target, const dk_table *other, dk_error *err)
+static dk_status check_schema(const struct target *target, const struct encoded *rows,
+                              dk_error *err)
 {
-    const dk_table *schema = target->schema;
-    if (schema->ncolumns != other->ncolumns || !schema->index != !other->index)
+    const dk_table *schema = target->schema, *other = rows->schema;
+    if (schema->ncolumns != other->ncolumns || target->nlevels != rows->nlevels)
         return error_set(err, DK_ETYPE, "%s: one partition has %d columns, and another has %d",
                          target->path, (int)schema->ncolumns, (int)other->ncolumns);
-    for (int32_t i = 0; i < schema->ncolumns; i++) {
+    /* Text has no types, and the categories of an empty partition's level have none either. */
+    int32_t first = target->type->index_position == INDEX_FIRST ? target->nlevels : 0;
+    for (int32_t i = first; i < schema->ncolumns; i++) {
         dk_type type = schema->columns[i]->view.type, found = other->columns[i]->view.type;
         if (type != found)
             return error_set(err, DK_ETYPE,
@@ -291,13 +276,14 @@ dk_status target_put(struct target *target, const struct encoded *rows, dk_error
     const struct target_type *type = target->type;
     if (!target->schema) {
         target->schema = dk_table_ref(rows->schema);
+        target->nlevels = rows->nlevels;
         DK_TRY(end_last_line(target, err));
         if (is_zip(target))
             DK_TRY(write_zip_end(target, true, err));
         if (type->begin)
             DK_TRY(type->begin(target, err));
     } else if (type != &bytes_target) {
-        DK_TRY(check_schema(target, rows->schema, err));
+        DK_TRY(check_schema(target, rows, err));
     }
     target->nrows += rows->nrows;
     text_sum_add(&target->sum, rows->sum);
@@ -360,13 +346,13 @@ static int64_t rows_of_part(const struct table_encoding *how, int64_t nrows)
 static dk_status cut_part(const struct table_encoding *how, dk_table *table, int64_t first,
                           int64_t nrows, dk_table **out)
 {
-    if (table->index || !how->type->is_text || how->options->no_index)
+    if (table->index || how->type->index_position != INDEX_FIRST || how->options->no_index)
         return table_window(table, first, nrows, out);
     dk_table *part = NULL;
     struct column *numbers = column_range(table->memory, first, nrows);
     dk_status status = numbers ? table_window(table, first, nrows, &part) : DK_ENOMEM;
     if (status == DK_OK)
-        status = table_relabel(part, 0, INDEX_UNNAMED, numbers, out);
+        status = table_relabel(part, 0, table->index_fields, numbers, out);
     dk_table_unref(part);
     column_unref(numbers);
     return status;

@@ -15,6 +15,7 @@
 #include "column/kernels/strings/words.h"
 #include "column/table.h"
 #include "io/fs/fs.h"
+#include "io/index_columns.h"
 #include "io/text_codec.h"
 
 /* What rows have to agree with outside their table. All is borrowed, and may be zero. */
@@ -29,7 +30,8 @@ struct encoding_hints {
 
 /* Rows on their way into a file. */
 struct encoded {
-    dk_table *schema; /* a table like theirs without rows */
+    dk_table *schema; /* their columns and dictionaries, without rows */
+    int32_t nlevels;  /* how many of these columns were the index */
     int64_t nrows;
     struct writer notes; /* what the format wants to know of them later */
     struct writer bytes;
@@ -55,6 +57,7 @@ struct target {
     int64_t nbytes; /* written so far */
     int64_t nrows;
     dk_table *schema;    /* that of the first rows; NULL: there were none yet */
+    int32_t nlevels;     /* the same */
     struct vector notes; /* of char: the format's own */
     void *state;         /* the format's own, which end() frees */
 };
@@ -65,7 +68,8 @@ struct target_type {
     bool is_text;           /* it can be compressed as a whole */
     bool keeps_categories;  /* of any type; other formats get the values, unless they are strings */
     bool has_precisions;    /* how it writes a timestamp depends on all others in the column */
-    /* Fills `out`, but for the schema. */
+    enum index_position index_position;
+    /* Fills the notes and bytes of `out`. The rows have no index: see `out->nlevels`. */
     dk_status (*encode)(dk_table *rows, const dk_file_options *options, struct encoded *out,
                         dk_error *err);
     /* Writes what stands before all rows; `target->schema` is there.   NULL: nothing does. */

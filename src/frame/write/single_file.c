@@ -38,11 +38,12 @@ static dk_status lend_bytes(struct writer *bytes, dk_value *out)
     return value_lent(memory, DK_KIND_BYTES, lent, nbytes, out);
 }
 
-enum { SCHEMA, NROWS, TEXT_NBYTES, CRC, NOTES, BYTES, NPARTS };
+enum { SCHEMA, NLEVELS, NROWS, TEXT_NBYTES, CRC, NOTES, BYTES, NPARTS };
 
 static dk_status put_encoded(struct memory *memory, struct encoded *encoded, dk_value *out)
 {
     dk_value items[NPARTS] = {[SCHEMA] = dk_value_table(dk_table_ref(encoded->schema)),
+                              [NLEVELS] = dk_value_int(encoded->nlevels),
                               [NROWS] = dk_value_int(encoded->nrows),
                               [TEXT_NBYTES] = dk_value_int(encoded->sum.nbytes),
                               [CRC] = dk_value_int(encoded->sum.crc)};
@@ -68,7 +69,7 @@ static struct writer borrow_bytes(dk_value value)
 
 static dk_status write_encoded(struct target *target, dk_value value, dk_error *err)
 {
-    static const dk_kind kinds[NPARTS] = {DK_KIND_TABLE, DK_KIND_INT,   DK_KIND_INT,
+    static const dk_kind kinds[NPARTS] = {DK_KIND_TABLE, DK_KIND_INT,   DK_KIND_INT,  DK_KIND_INT,
                                           DK_KIND_INT,   DK_KIND_BYTES, DK_KIND_BYTES};
     size_t count = 0;
     const dk_value *items = dk_value_items(value, &count);
@@ -76,8 +77,12 @@ static dk_status write_encoded(struct target *target, dk_value value, dk_error *
         if (count != NPARTS || items[i].kind != kinds[i])
             return task_wrong_arguments("frame.encode", err);
     }
+    int64_t nlevels = items[NLEVELS].as.integer;
+    if (nlevels < 0 || nlevels > items[SCHEMA].as.table->ncolumns)
+        return task_wrong_arguments("frame.encode", err);
     struct encoded encoded = {
         .schema = items[SCHEMA].as.table,
+        .nlevels = (int32_t)nlevels,
         .nrows = items[NROWS].as.integer,
         .sum = {items[TEXT_NBYTES].as.integer, (uint32_t)items[CRC].as.integer},
         .notes = borrow_bytes(items[NOTES]),

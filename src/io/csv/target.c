@@ -5,10 +5,8 @@
 static dk_status format_rows(const dk_table *table, const dk_file_options *given, bool with_header,
                              const char *precisions, struct text *out, dk_error *err)
 {
-    dk_to_csv_options options = {.sep = given->sep,
-                                 .no_header = given->no_header,
-                                 .no_index = given->no_index,
-                                 .na_rep = given->na_rep};
+    dk_to_csv_options options = {
+        .sep = given->sep, .no_header = given->no_header, .na_rep = given->na_rep};
     return csv_format_with(table, &options, with_header, precisions, out, err);
 }
 
@@ -40,6 +38,7 @@ const struct target_type csv_target = {
     .endings = {".csv", ".txt"},
     .is_text = true,
     .has_precisions = true,
+    .index_position = INDEX_FIRST,
     .encode = encode_rows,
     .begin = write_header,
 };
@@ -74,6 +73,7 @@ const struct target_type tsv_target = {
     .endings = {".tsv"},
     .is_text = true,
     .has_precisions = true,
+    .index_position = INDEX_FIRST,
     .encode = encode_tabs,
     .begin = write_header_tabs,
 };

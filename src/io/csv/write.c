@@ -9,12 +9,12 @@
 #include "column/kernels/cast/number_text.h"
 #include "column/kernels/strings/word_copy.h"
 #include "column/kernels/temporal/zone.h"
-#include "column/levels.h"
 #include "column/kernels/temporal/datetime.h"
 #include "column/logical/annotation.h"
 #include "column/logical/wide_time.h"
 #include "column/types/label.h"
 #include "io/csv.h"
+#include "io/index_columns.h"
 #include "io/csv/float.h"
 
 #define CELL_MAX 64   /* bytes of anything but a string */
@@ -243,16 +243,12 @@ char csv_finer_precision(char a, char b)
     return all[i];
 }
 
-dk_status csv_find_precisions(const dk_table *table, bool no_index, struct text *out, dk_error *err)
+dk_status csv_find_precisions(dk_table *table, bool no_index, struct text *out, dk_error *err)
 {
     dk_table *flat = NULL;
-    if (!no_index && table->index_fields.nlevels)
-        DK_TRY(levels_spread(table, "", true, &flat, err));
-    else if (!no_index)
-        text_putc(out, table->index ? precision_of(table->index) : '-');
-    const dk_table *fields = flat ? flat : table;
-    for (int32_t i = 0; i < fields->ncolumns; i++)
-        text_putc(out, precision_of(fields->columns[i]));
+    DK_TRY(index_to_columns(table, no_index ? INDEX_OMITTED : INDEX_FIRST, &flat, err));
+    for (int32_t i = 0; i < flat->ncolumns; i++)
+        text_putc(out, precision_of(flat->columns[i]));
     dk_table_unref(flat);
     return out->failed ? error_nomem(err) : DK_OK;
 }
@@ -294,12 +290,10 @@ static void put_label(struct printer *printer, const char *label)
     arena_deinit(&arena);
 }
 
-static void put_header(struct printer *printer, const dk_table *table, bool with_index)
+static void put_header(struct printer *printer, const dk_table *table)
 {
-    if (with_index)
-        put_label(printer, table->index_fields.name ? table->index_fields.name : "");
     for (int32_t i = 0; i < table->ncolumns; i++) {
-        if (i || with_index)
+        if (i)
             put_character(printer, printer->separator);
         put_label(printer, table->names[i] ? table->names[i] : "0");
     }
@@ -341,27 +335,11 @@ static void free_fields(const struct printer *printer)
     }
 }
 
-/* A table whose index has several levels, each of which is a column. */
-static dk_status format_levels(const dk_table *table, const dk_to_csv_options *options,
-                               bool with_header, const char *precisions, struct text *out,
-                               dk_error *err)
-{
-    dk_to_csv_options flat_options = *options;
-    dk_table *flat = NULL;
-    flat_options.no_index = true;
-    DK_TRY(levels_spread(table, "", true, &flat, err));
-    dk_status status = csv_format_with(flat, &flat_options, with_header, precisions, out, err);
-    dk_table_unref(flat);
-    return status;
-}
-
 dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *options, bool with_header,
                           const char *precisions, struct text *out, dk_error *err)
 {
     static const dk_to_csv_options DEFAULTS = {0};
     const dk_to_csv_options *given = options ? options : &DEFAULTS;
-    if (!given->no_index && table->index_fields.nlevels)
-        return format_levels(table, given, with_header, precisions, out, err);
     const char *missing = given->na_rep ? given->na_rep : "";
     struct printer printer = {.out = out,
                               .length = out->length,
@@ -370,21 +348,14 @@ dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *option
                               .missing_nbytes = strlen(missing),
                               .precisions = precisions ? precisions : ""};
     printer.quotes_numbers = !strchr(",;|\t", printer.separator);
-    size_t nbytes = ((size_t)table->ncolumns + 1) * sizeof *printer.fields;
-    struct column *index = NULL;
-    if (!given->no_index) {
-        index = table_index_column(table);
-        if (!index)
-            return error_nomem(err);
-    }
+    size_t nbytes = (size_t)table->ncolumns * sizeof *printer.fields;
     printer.fields = memory_calloc(out->memory, nbytes);
     dk_status status = printer.fields ? DK_OK : error_nomem(err);
     if (printer.fields) {
-        status = index ? add_field(&printer, index, err) : DK_OK;
         for (int32_t i = 0; i < table->ncolumns && status == DK_OK; i++)
             status = add_field(&printer, table->columns[i], err);
         if (with_header && !given->no_header)
-            put_header(&printer, table, index != NULL);
+            put_header(&printer, table);
         if (status == DK_OK)
             status = read_zones(&printer, err);
         if (status == DK_OK)
@@ -394,7 +365,6 @@ dk_status csv_format_with(const dk_table *table, const dk_to_csv_options *option
         free_fields(&printer);
         memory_free(out->memory, printer.fields, nbytes);
     }
-    column_unref(index);
     DK_TRY(status);
     return text_status(out) == DK_OK ? DK_OK : error_nomem(err);
 }

@@ -239,10 +239,8 @@ static void add_batch(struct encoded *out, const struct body *body, const struct
 static size_t measure_rows(const dk_table *rows)
 {
     size_t nbytes = 0, nrows = (size_t)rows->nrows;
-    for (int32_t i = 0; i < rows->ncolumns + (rows->index != NULL); i++) {
-        const struct view *view = i < rows->ncolumns ? &rows->columns[i]->view : &rows->index->view;
-        nbytes += (size_t)view_nbytes(view) + nrows / 8 + 64;
-    }
+    for (int32_t i = 0; i < rows->ncolumns; i++)
+        nbytes += (size_t)view_nbytes(&rows->columns[i]->view) + nrows / 8 + 64;
     return nbytes;
 }
 
@@ -259,7 +257,7 @@ static dk_status encode_columns(const dk_table *rows, const struct ArrowArray *a
     if (vector_reserve(&body.bytes.bytes, measure_rows(rows)) != DK_OK)
         body.bytes.failed = true;
     for (int64_t i = 0; i < array->n_children && status == DK_OK; i++) {
-        const struct column *column = i < rows->ncolumns ? rows->columns[i] : rows->index;
+        const struct column *column = rows->columns[i];
         size_t at = 0, width = arrow_logical_width(column_logical_type(column));
         if (column_nested_name(column))
             put_nested(&body, array->children[i]);
@@ -308,7 +306,7 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
 {
     struct parquet_columns columns;
     int64_t most = options->group_rows ? options->group_rows : BATCH_ROWS;
-    DK_TRY(parquet_columns_open(&columns, rows, out->hints.nullables, err));
+    DK_TRY(parquet_columns_open(&columns, rows, out->nlevels, out->hints.nullables, err));
     dk_status status = DK_OK;
     if (codec_of(options) == PARQUET_PLAIN &&
         vector_reserve(&out->bytes.bytes, measure_rows(columns.table) + 4096) != DK_OK)
@@ -359,7 +357,7 @@ static void free_state(struct target *target)
 static dk_status describe_columns(struct target *target, struct state *state, dk_table *like,
                                   dk_error *err)
 {
-    DK_TRY(parquet_columns_open(&state->columns, like, target->nullables, err));
+    DK_TRY(parquet_columns_open(&state->columns, like, target->nlevels, target->nullables, err));
     size_t count = (size_t)state->columns.count;
     state->fields = memory_calloc(target->memory, count * sizeof(*state->fields));
     state->words = memory_calloc(target->memory, count * sizeof(*state->words));
@@ -555,7 +553,7 @@ static dk_status write_batches(struct target *target, const struct encoded *rows
 static dk_status write_rows(struct target *target, const struct encoded *rows, dk_error *err)
 {
     struct parquet_columns columns;
-    DK_TRY(parquet_columns_open(&columns, rows->schema, NULL, err));
+    DK_TRY(parquet_columns_open(&columns, rows->schema, target->nlevels, NULL, err));
     size_t nbytes = (size_t)columns.count * sizeof(int32_t *);
     int32_t **numbers = memory_calloc(target->memory, nbytes);
     dk_status status = numbers ? find_numbers(target, &columns, numbers, err) : error_nomem(err);
@@ -574,9 +572,9 @@ static dk_status write_rows(struct target *target, const struct encoded *rows, d
 /* A category without any values has no type yet. */
 static bool has_empty_dictionary(const dk_table *table)
 {
-    for (int32_t i = 0; i <= table->ncolumns; i++) {
-        const struct column *column = i < table->ncolumns ? table->columns[i] : table->index;
-        if (column && column->view.type == DK_CATEGORY && !column->view.dictionary->view.nrows)
+    for (int32_t i = 0; i < table->ncolumns; i++) {
+        const struct column *column = table->columns[i];
+        if (column->view.type == DK_CATEGORY && !column->view.dictionary->view.nrows)
             return true;
     }
     return false;
@@ -657,6 +655,7 @@ const struct target_type arrow_target = {
     .name = "arrow",
     .endings = {".arrow", ".feather", ".ipc", ".ftr"},
     .keeps_categories = true,
+    .index_position = INDEX_LAST,
     .encode = encode_rows,
     .begin = begin_file,
     .put = put_rows,
@@ -669,6 +668,7 @@ const struct target_type arrow_stream_target = {
     .name = "arrows",
     .endings = {".arrows"},
     .keeps_categories = true,
+    .index_position = INDEX_LAST,
     .encode = encode_rows,
     .put = put_rows,
     .end = end_stream,

@@ -329,8 +329,8 @@ static dk_status store_column(struct parquet_columns *columns, int32_t i, dk_err
 }
 
 /* Begins with a table; there is something to clean up also on failure. */
-static dk_status begin(struct writing *writing, dk_table *table, struct encoding_hints hints,
-                       const dk_file_options *options, dk_error *err)
+static dk_status begin(struct writing *writing, dk_table *table, int32_t nlevels,
+                       struct encoding_hints hints, const dk_file_options *options, dk_error *err)
 {
     *writing = (struct writing){.memory = table->memory, .group_rows = GROUP_ROWS};
     vector_init(&writing->groups, table->memory, sizeof(struct parquet_out_group));
@@ -339,7 +339,7 @@ static dk_status begin(struct writing *writing, dk_table *table, struct encoding
     if (options->group_rows)
         writing->group_rows = options->group_rows;
     DK_TRY(parquet_codec_find(options->compression, &writing->codec, err));
-    DK_TRY(parquet_columns_open(&writing->columns, table, hints.nullables, err));
+    DK_TRY(parquet_columns_open(&writing->columns, table, nlevels, hints.nullables, err));
     for (size_t i = 0; i + 1 < options->metadata.count; i += 2) {
         const char *key = options->metadata.names[i], *value = options->metadata.names[i + 1];
         if (strcmp(key, HIVE_ENTRY_KEY) == 0 &&
@@ -389,7 +389,7 @@ static dk_status encode_rows(dk_table *rows, const dk_file_options *options, str
                              dk_error *err)
 {
     struct writing writing;
-    dk_status status = begin(&writing, rows, out->hints, options, err);
+    dk_status status = begin(&writing, rows, out->nlevels, out->hints, options, err);
     writing.out = &out->bytes;
     if (status == DK_OK && parquet_encoder_init(&writing.encoder, rows->memory) != DK_OK)
         status = error_nomem(err);
@@ -414,7 +414,7 @@ static dk_status write_mark(struct target *target, dk_error *err)
     target->state = writing;
     const struct encoding_hints hints = {NULL, target->nullables, target->old_schema,
                                          target->is_data_file};
-    DK_TRY(begin(writing, target->schema, hints, target->options, err));
+    DK_TRY(begin(writing, target->schema, target->nlevels, hints, target->options, err));
     return target_write(target, "PAR1", FIRST_BYTE, err);
 }
 
@@ -495,6 +495,7 @@ static dk_status check_options(const dk_file_options *options, dk_error *err)
 const struct target_type parquet_target = {
     .name = "parquet",
     .endings = {".parquet", ".parq", ".pq"},
+    .index_position = INDEX_LAST,
     .encode = encode_rows,
     .begin = write_mark,
     .put = put_groups,

@@ -56,9 +56,9 @@ struct parquet_columns {
     struct view *views;         /* theirs, whose types may be changed */
 };
 
-/* `nullables` as of parquet_write(). There is nothing to close on failure.   Errors: DK_ENOMEM,
- * DK_EPARSE.   (write_columns.c) */
-dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
+/* The last `nlevels` columns were the index. `nullables` as of parquet_write(). There is nothing to
+ * close on failure.   Errors: DK_ENOMEM, DK_EPARSE.   (write_columns.c) */
+dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table, int32_t nlevels,
                                const char *nullables, dk_error *err) DK_NODISCARD;
 void parquet_columns_close(struct parquet_columns *columns);
 /* Renames index levels as io/index_names.h says. Opening has done so, but knows no Hive keys.

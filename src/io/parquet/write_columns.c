@@ -20,27 +20,23 @@ static dk_status find_nested_type(struct arena *arena, const char *name,
 static dk_status find_columns(struct parquet_columns *columns)
 {
     const dk_table *table = columns->table;
-    bool has_index = table->index && !columns->nlevels;
-    size_t count = (size_t)table->ncolumns + has_index;
+    size_t count = (size_t)table->ncolumns;
     columns->count = (int32_t)count;
     columns->all = memory_calloc(columns->memory, count * sizeof(*columns->all));
     columns->views = memory_alloc(columns->memory, count * sizeof(*columns->views));
     if (!columns->all || !columns->views)
         return DK_ENOMEM;
     for (size_t i = 0; i < count; i++) {
-        bool is_index = i == (size_t)table->ncolumns;
-        const char *name = is_index ? table->index_fields.name : table->names[i];
-        const struct column *column = is_index ? table->index : table->columns[i];
-        name = name ? label_whole(&columns->arena, name) : (is_index ? "__index_level_0__" : "0");
+        const struct column *column = table->columns[i];
+        const char *name = table->names[i] ? label_whole(&columns->arena, table->names[i]) : "0";
         if (!name)
             return DK_ENOMEM;
         columns->views[i] = column->view;
         columns->all[i] = (struct parquet_out_column){.name = name, .values = &columns->views[i]};
         columns->all[i].logical = column->annotation ? column_logical_type(column) : 0;
-        if (!is_index && column_nested_name(column))
+        if (column_nested_name(column))
             DK_TRY(find_nested_type(&columns->arena, column_nested_name(column), &columns->all[i]));
     }
-    columns->nlevels += has_index;
     return DK_OK;
 }
 
@@ -74,7 +70,7 @@ static void mark_nullables(struct parquet_columns *columns, const char *nullable
 static dk_status make_days(struct column **column)
 {
     struct column *days = NULL;
-    if (!*column || type_base((*column)->view.type) != DK_TIMESTAMP)
+    if (type_base((*column)->view.type) != DK_TIMESTAMP)
         return DK_OK;
     DK_TRY(logical_cast_column((*column)->memory, &(*column)->view, DATE_TYPE, DATE32_TYPE, &days,
                                NULL));
@@ -83,13 +79,12 @@ static dk_status make_days(struct column **column)
     return column_annotate(column, DATE32_TYPE);
 }
 
-/* Whether column `i` has dates; the index comes last. `nullables` does not mark the values of
+/* Whether column `i` has dates. `nullables` does not mark the values of
  * categories, which bring their type along. */
 static bool is_dates(const dk_table *table, int32_t i, struct word nullables)
 {
-    const struct column *column = i < table->ncolumns ? table->columns[i] : table->index;
     return ((size_t)i < nullables.nbytes && strchr("dD", nullables.bytes[i])) ||
-           (column && type_is_date(column->view.type));
+           type_is_date(table->columns[i]->view.type);
 }
 
 static dk_status find_dates(struct parquet_columns *columns, const char *nullables)
@@ -97,31 +92,27 @@ static dk_status find_dates(struct parquet_columns *columns, const char *nullabl
     dk_table *given = columns->table, *copy = NULL;
     struct word marks = {nullables, nullables ? strlen(nullables) : 0};
     int32_t first = 0;
-    while (first <= given->ncolumns && !is_dates(given, first, marks))
+    while (first < given->ncolumns && !is_dates(given, first, marks))
         first++;
-    if (first > given->ncolumns)
+    if (first == given->ncolumns)
         return DK_OK;
     DK_TRY(table_new_indexed(given->memory, given->nrows, given->ncolumns,
                              (const char *const *)given->names, given->columns, given->index_fields,
                              given->index, given->is_series, &copy));
     dk_table_unref(given);
     columns->table = copy;
-    for (int32_t i = first; i <= copy->ncolumns; i++)
+    for (int32_t i = first; i < copy->ncolumns; i++)
         if (is_dates(copy, i, marks))
-            DK_TRY(make_days(i < copy->ncolumns ? &copy->columns[i] : &copy->index));
+            DK_TRY(make_days(&copy->columns[i]));
     return DK_OK;
 }
 
-dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table,
+dk_status parquet_columns_open(struct parquet_columns *columns, dk_table *table, int32_t nlevels,
                                const char *nullables, dk_error *err)
 {
-    *columns =
-        (struct parquet_columns){.memory = table->memory, .nlevels = table->index_fields.nlevels};
+    *columns = (struct parquet_columns){
+        .memory = table->memory, .table = dk_table_ref(table), .nlevels = nlevels};
     arena_init(&columns->arena, table->memory);
-    if (columns->nlevels)
-        DK_TRY(levels_spread(table, "__index_level_#__", false, &columns->table, err));
-    else
-        columns->table = dk_table_ref(table);
     dk_status status = find_dates(columns, nullables);
     if (status == DK_OK)
         status = find_columns(columns);

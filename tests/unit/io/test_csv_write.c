@@ -2,6 +2,7 @@
 #include "csv_fixture.h"
 
 #include "column/table.h"
+#include "io/index_columns.h"
 
 #include <math.h>
 
@@ -51,6 +52,17 @@ static struct column *make_texts(struct memory *memory, const char *const *value
     return freeze(&vec);
 }
 
+/* As the target does it. */
+static void format_table(dk_table *table, const dk_to_csv_options *options, bool with_header,
+                         struct text *out)
+{
+    enum index_position position = options && options->no_index ? INDEX_OMITTED : INDEX_FIRST;
+    dk_table *flat = NULL;
+    assert_int_equal(index_to_columns(table, position, &flat, NULL), DK_OK);
+    assert_int_equal(csv_format_with(flat, options, with_header, NULL, out, NULL), DK_OK);
+    dk_table_unref(flat);
+}
+
 /* The column alone, called "a", with the row numbers in front of it; takes it. */
 static void expect_column(struct fixture *fixture, struct column *column,
                           const dk_to_csv_options *options, const char *expected)
@@ -62,7 +74,7 @@ static void expect_column(struct fixture *fixture, struct column *column,
     assert_int_equal(table_new(fixture->memory, column->view.nrows, 1, names, &column, NULL, NULL,
                                false, &table),
                      DK_OK);
-    assert_int_equal(csv_format_with(table, options, true, NULL, &text, &fixture->err), DK_OK);
+    format_table(table, options, true, &text);
     assert_string_equal(text.data, expected);
     text_deinit(&text);
     dk_table_unref(table);
@@ -147,8 +159,8 @@ static void test_index_and_series(void **state)
     text_init(&text, fixture->memory);
     assert_int_equal(table_new(fixture->memory, 2, 1, names, &column, "ix", index, true, &table),
                      DK_OK);
-    assert_int_equal(csv_format_with(table, NULL, true, NULL, &text, &fixture->err), DK_OK);
-    assert_int_equal(csv_format_with(table, NULL, false, NULL, &text, &fixture->err), DK_OK);
+    format_table(table, NULL, true, &text);
+    format_table(table, NULL, false, &text);
     assert_string_equal(text.data, "ix,0\nu,1\n\"v,w\",-9000000000\nu,1\n\"v,w\",-9000000000\n");
     text_deinit(&text);
     dk_table_unref(table);
