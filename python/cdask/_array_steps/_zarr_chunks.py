@@ -8,7 +8,6 @@ import itertools
 import lzma
 import math
 import os
-import threading
 import zlib
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
@@ -21,9 +20,6 @@ from ._zarr_codecs import ChunkFormat, formats_of, text_of
 
 ABSENT = 2**64 - 1  # in the index of a shard
 DECODING_ERRORS = ValueError, RuntimeError, EOFError, zlib.error, gzip.BadGzipFile, lzma.LZMAError
-
-_merging: set[str] = set()  # the paths of the chunks and shards of which a thread is writing a part
-_merged = threading.Condition()
 
 
 class DamagedChunkError(ValueError, RuntimeError):
@@ -230,12 +226,12 @@ def encoded(selection: Selection, layout: ChunkFormat, piece: Piece, values: Any
     return cpu.Buffer.from_bytes(layout.encode(chunk))
 
 
-def write_chunks(selection: Selection, x: Any) -> None:
-    """Errors: Unsupported, before anything is written."""
+def write(array: Any, index: Any, x: Any) -> None:
+    """array[index] = x.   Errors: Unsupported, before anything is written."""
     from zarr.core.sync import sync
-    array = selection.array
+    selection = Selection(array, index)
     layout, index_format = formats_of(array)
-    require(not index_format and x.shape == shape_of(selection.box) and x.dtype == array.dtype)
+    require(not index_format and int not in map(type, index) and x.shape == shape_of(selection.box) and x.dtype == array.dtype)
 
     async def write_chunk(piece: Piece) -> None:
         values = x[piece.in_selection]
@@ -245,28 +241,3 @@ def write_chunks(selection: Selection, x: Any) -> None:
             await selection.path_of(piece).set(buffer)
 
     sync(for_each(write_chunk, selection.pieces))
-
-
-@contextlib.contextmanager
-def merging_alone(selection: Selection) -> Iterator[None]:
-    """To write a part of a chunk, zarr-python reads and replaces all of it. Two threads at once would lose one's part."""
-    paths = {str(selection.path_of(piece)) for piece in selection.pieces if not selection.covers(piece)}
-    with _merged:
-        _merged.wait_for(lambda: _merging.isdisjoint(paths))
-        _merging.update(paths)
-    try:
-        yield
-    finally:
-        with _merged:
-            _merging.difference_update(paths)
-            _merged.notify_all()
-
-
-def write(array: Any, index: Any, x: Any) -> None:
-    """array[index] = x.   Errors: Unsupported, before anything is written."""
-    selection = Selection(array, index)
-    with merging_alone(selection):
-        with contextlib.suppress(Unsupported):
-            require(int not in map(type, index))
-            return write_chunks(selection, x)
-        array[index] = x

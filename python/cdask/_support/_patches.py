@@ -40,6 +40,9 @@ OPERANDS = Internal(
 STORE_LOCK = Internal(
     "dask.utils", "get_scheduler_lock", "collection, scheduler",
     "dask.array.store(lock=True) locks across cdask's processes and workers")
+STORE = Internal(
+    "dask.array.core", "store", "sources, targets, lock, regions, compute, return_stored",
+    "tasks that write to the same chunk of a Zarr array lose no values")
 RECHUNK_PLAN = Internal(
     "dask.array.rechunk", "plan_rechunk", "old_chunks, new_chunks, itemsize, threshold, block_size_limit",
     "the intermediate chunks of a rechunk fit cdask's threads and workers")

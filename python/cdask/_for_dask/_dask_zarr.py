@@ -1,0 +1,112 @@
+"""Fits ``dask.array.store()``, and so every ``to_zarr()``, to the grid in which a Zarr array is stored.
+
+To write a part of a chunk or shard, zarr-python reads and replaces all of it, so two tasks at once would lose one's part. The
+source is therefore rechunked until each stored chunk has one task.
+"""
+from __future__ import annotations
+
+import inspect
+import itertools
+import math
+import numbers
+import os
+import sys
+from typing import Any, NamedTuple
+
+from ._zarr_regions import Footprint, taking_turns
+
+
+class Axis(NamedTuple):
+    """The positions that a write fills along an axis of its target."""
+
+    positions: range
+    side: int  # of a stored chunk
+    length: int
+    is_dropped: bool  # by an integer in the region, so the source lacks it
+
+    def aligned(self, sizes: tuple[int, ...]) -> tuple[int, ...]:
+        """Moves each boundary between the source's chunks back to the start of its stored chunk."""
+        positions, ends = self.positions, {0, len(self.positions)}
+        for end in set(itertools.accumulate(sizes)) - ends:
+            ends.add(len(range(positions.start, positions[end] // self.side * self.side, positions.step)))
+        return tuple(end - start for start, end in itertools.pairwise(sorted(ends)))
+
+    def chunk_numbers(self) -> range:
+        return range(self.positions[0] // self.side, self.positions[-1] // self.side + 1)
+
+    def fills_chunks(self) -> bool:
+        chunks = self.chunk_numbers()
+        return len(self.positions) == min(chunks.stop * self.side, self.length) - chunks.start * self.side
+
+
+def axes_of(source: Any, target: Any, region: Any) -> list[Axis] | None:
+    """None: the grid or the region is irregular, or Dask is about to refuse it."""
+    try:
+        grid = getattr(target, "shards", None) or target.chunks
+    except NotImplementedError:
+        return None
+    cuts = () if region is None else region if isinstance(region, tuple) else (region,)
+    if len(cuts) > len(grid) or math.isnan(source.size) or not all(isinstance(side, int) and side for side in grid):
+        return None
+    axes, counts = [], list(source.shape)
+    for cut, side, length in zip(itertools.chain(cuts, itertools.repeat(slice(None))), grid, target.shape):
+        if isinstance(cut, numbers.Integral):
+            start = int(cut) + (length if cut < 0 else 0)
+            axes.append(Axis(range(start, start + 1), side, length, True))
+        elif isinstance(cut, slice) and counts and (cut.step or 1) > 0:
+            start, _, step = cut.indices(length)
+            axes.append(Axis(range(start, start + counts.pop(0) * step, step), side, length, False))
+        else:
+            return None
+    return None if counts else axes
+
+
+def location_of(target: Any) -> str:
+    """Equal for two openings of one array."""
+    if not hasattr(target, "store_path"):  # zarr-python 2
+        return f"{getattr(target.store, 'path', id(target.store))}/{target.path}"
+    url = str(target.store_path)
+    return os.path.realpath(url.removeprefix("file://")) if url.startswith("file://") else url
+
+
+def fitted(source: Any, target: Any, region: Any) -> tuple[Any, Footprint | None]:
+    """The source to store, and its footprint if it may leave a stored chunk partly filled."""
+    if sys.modules["dask"].is_dask_collection(target):
+        return source, Footprint(str(getattr(target, "key", "")), None)
+    if not isinstance(target, sys.modules["zarr"].Array) or not source.size:
+        return source, None
+    if (axes := axes_of(source, target, region)) is None:
+        return source, Footprint(location_of(target), None)
+    chunks = tuple(map(Axis.aligned, (axis for axis in axes if not axis.is_dropped), source.chunks))
+    footprint = None if all(map(Axis.fills_chunks, axes)) else Footprint(location_of(target), list(map(Axis.chunk_numbers, axes)))
+    return source if chunks == source.chunks else source.rechunk(chunks), footprint
+
+
+def writes_of(given: dict[str, Any]) -> list[tuple[Any, Any, Any]]:
+    """Each source with its target and region. There are none if Dask is about to refuse the arguments."""
+    array, sources, targets, regions = sys.modules["dask.array.core"].Array, given["sources"], given["targets"], given["regions"]
+    if isinstance(sources, array):
+        sources, targets = [sources], [targets]
+    if not all(isinstance(source, array) for source in sources):
+        return []
+    given["regions"] = regions = [regions] * len(sources) if regions is None or isinstance(regions, tuple) else list(regions)
+    return list(zip(sources, targets, regions)) if len(sources) == len(targets) == len(regions) else []
+
+
+def store(original: Any, /, *args: Any, **kwargs: Any) -> Any:
+    if not isinstance(getattr(sys.modules.get("zarr"), "Array", None), type):
+        return original(*args, **kwargs)
+    call = inspect.signature(original).bind(*args, **kwargs)
+    call.apply_defaults()
+    given, is_lazy = call.arguments, not call.arguments["compute"]
+    if not (writes := writes_of(given)):
+        return original(*call.args, **call.kwargs)
+    sources, given["targets"], _ = zip(*writes)
+    given["sources"], footprints = zip(*itertools.starmap(fitted, writes))
+    with taking_turns(list(filter(None, footprints)), given["lock"], kwargs.get("scheduler"), is_lazy) as given["lock"]:
+        stored = original(*call.args, **call.kwargs)
+    if not given["return_stored"] or is_lazy and given.get("load_stored") is False:  # its blocks are no values
+        return stored
+    arrays = [one if written is source else one.rechunk(source.chunks)
+              for one, written, source in zip(stored if isinstance(stored, tuple) else [stored], given["sources"], sources)]
+    return tuple(arrays) if isinstance(stored, tuple) else arrays[0]
