@@ -48,8 +48,8 @@ def bound_json(bound: bytes, of: pa.DataType) -> str | None:
     with contextlib.suppress(OverflowError):  # of a year without four digits
         if pa.types.is_date(of):
             return f'"{(EPOCH + datetime.timedelta(days=count)).date()}"'
-        if pa.types.is_timestamp(of):
-            time = time_string(EPOCH + datetime.timedelta(microseconds=count)).replace(" ", "T")
+        if pa.types.is_timestamp(of):  # the maximum is truncated down too, and readers allow for that
+            time = (EPOCH + datetime.timedelta(microseconds=count)).isoformat("T", "milliseconds")
             return f'"{time}{"Z" if of.tz else ""}"'
     return str(count) if pa.types.is_integer(of) else None
 
