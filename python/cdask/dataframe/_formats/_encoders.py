@@ -402,16 +402,11 @@ def without_null_types(of: pa.DataType) -> pa.DataType:
 class OrcEncoder(MapEncoder):
     """Columns have their declared types in each file, even where values are missing."""
 
-    def __init__(self, rows: Any, write_index: bool) -> None:
+    def __init__(self, rows: Any) -> None:
         super().__init__(rows, pa.schema([]), {}, notes_dtypes=False)
-        self.write_index = write_index
-        declared = [orc_type(declared_type(of)) for of in types_with_labels(rows)]
-        nlevels = len(declared) - len(self.names)
-        # The levels of the index come first in a file.
-        self.types = (declared[-nlevels:] if write_index else []) + declared[:-nlevels]
+        self.types = [orc_type(declared_type(of)) for of in types_with_labels(rows)[:len(self.names)]]
 
     def encode(self, part: Any, piece: Piece) -> bytes:
-        part = part.reset_index(drop=not self.write_index)
         part = part.astype({name: pd.ArrowDtype(of) for name, of in zip(part.columns, self.types) if of is not None})
         for name in [name for name, of in part.dtypes.items() if of.kind == "O"]:
             values = pa.Table.from_pandas(part[[name]]).column(0)  # whose errors name the column

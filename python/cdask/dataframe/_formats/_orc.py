@@ -22,10 +22,12 @@ from .._expression._collections import Collection
 from .._functions._meta import as_meta, example
 from .._functions._user_meta import with_index_of
 from .._support._typed import with_columns
+from .._types._categories import as_values, is_category
 from ._by_files import from_parts
 from ._encoders import OrcEncoder
 from ._file_systems import with_storage
 from ._file_types import is_foreign, type_made
+from ._index_columns import stored_level_names, with_levels_as_columns
 from ._listing import list_files
 from ._parquet import read_parquet
 from ._storage import is_url, open_file, pinned
@@ -262,6 +264,14 @@ def read_stripes(part: list[Stripes], schema: pa.Schema, index: str | None, narr
     return rows.drop(columns=index).set_axis(pd.Index(rows[index]))  # set_index() may change its type
 
 
+def with_index_first(rows: Any) -> Any:
+    """reset_index() names the unnamed levels, as in Dask. ORC has no categories, so levels are stored as their values."""
+    names = [None if name is None else stored for name, stored in zip(rows._example().index.names, stored_level_names(rows))]
+    rows = with_levels_as_columns(rows, names)
+    values = {name: as_values(rows[name]) for name in rows.columns[:len(names)] if is_category(rows[name])}
+    return rows._assigned({name: one.astype("string") if _carried.is_any(one.dtype) else one for name, one in values.items()})
+
+
 class OrcWriting(Collection):
     """The method of DataFrame that writes ORC files."""
 
@@ -297,12 +307,12 @@ class OrcWriting(Collection):
         In an object column of lists, dicts or bytes, a partition that has no such value is written with the string type.
         """
         refuse("to_orc", {"engine": engine}, engine=("pyarrow", None))
-        rows: Any = self
+        rows: Any = with_index_first(self) if write_index else self
         paths = [os.path.join(local_path(path), f"part.{i}.orc") for i in range(rows.npartitions)]
-        options = _abi.dk_file_options(compression=b"none", no_index=not write_index, make_folders=True)
+        options = _abi.dk_file_options(compression=b"none", no_index=True, make_folders=True)
         tell_of_older(paths, files_like(os.path.join(glob.escape(os.path.dirname(paths[0])), "*.orc")), "to_orc",
                       "Remove what is no longer wanted")
-        written = lazy_files(rows, paths, (options, OrcEncoder(rows, write_index)), 1)
+        written = lazy_files(rows, paths, (options, OrcEncoder(rows)), 1)
         if not compute:
             return delayed(path_when_written)(written, paths)
         written.compute(**(compute_kwargs or {}))

@@ -28,6 +28,7 @@ from ._encoders import ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
 from ._given_schema import given_schema, with_checked_keys
+from ._index_columns import with_typed_levels
 from ._parquet_options import check_engine
 from ._storage import is_url
 from ._stored_types import stores_schema, types_to_append
@@ -258,7 +259,7 @@ class ParquetWriting(Collection):
             of_pyarrow["compression"], compression = dict(compression), None
         if compression is not None and not isinstance(compression, str):
             raise TypeError(f"to_parquet(compression={compression!r}): expected a name, a dict of names by column, or None")
-        frame: Any = self
+        frame: Any = with_typed_levels(self) if write_index else self
         folder, codec = local_path(path), (compression or "none").lower()
         schema = given_schema(schema, frame)
         keys = [partition_on] if isinstance(partition_on, (str, int)) else [] if partition_on is None else list(partition_on)

@@ -20,6 +20,7 @@ from ._encoders import CsvEncoder, FeatherEncoder, JsonEncoder, for_json, needs_
 from ._file_ends import TextFormat
 from ._file_systems import with_storage
 from ._hdf import discard_hdf, hdf_writes
+from ._index_columns import with_typed_levels
 from ._sql_writing import SqlWriting
 from ._storage import size_of
 from ._text_types import with_epochs
@@ -315,7 +316,7 @@ class Writing(SqlWriting):
         Dates are written as timestamps, unless another column is nested or holds decimals, timestamps with an extended range,
         binary data, UUIDs or times of day.
         """
-        rows: Any = self
+        rows = with_typed_levels(self)
         filled = _abi.dk_file_options(format=b"arrows" if stream else b"arrow", compression=(compression or "none").encode(),
                                       group_rows=chunksize or 0)
         encoder = FeatherEncoder(rows, compression, chunksize or 131072, stream) if needs_encoder(rows, has_nested=True) else None
