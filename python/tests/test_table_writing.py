@@ -403,3 +403,30 @@ def test_a_value_that_would_change_is_not_appended(tmp_path, stored, fitting, mi
         dd.from_pandas(pd.DataFrame({"v": misfit})).to_delta(tmp_path, "append")
     dd.from_pandas(pd.DataFrame({"v": fitting})).to_delta(tmp_path, "append")
     assert len(dd.read_delta(tmp_path)) == len(stored) + len(fitting)
+
+
+def test_delta_statistics_truncate_timestamps_down_to_milliseconds(tmp_path):
+    lazy(TYPED.select(["t", "naive"])).to_delta(tmp_path)
+    statistics, df = json.loads(logged(tmp_path, "add")[0]["stats"]), dd.read_delta(tmp_path)
+    assert statistics["minValues"] == {"t": "1969-12-31T23:59:59.999Z", "naive": "1900-01-01T00:00:00.000"}
+    assert statistics["maxValues"] == {"t": "2024-01-01T01:02:03.000Z", "naive": "2024-01-01T00:00:00.000"}
+    for name in df.columns:
+        for time in TYPED[name].drop_null().to_pylist():
+            assert len(df[df[name] == time]) == len(pl.scan_delta(str(tmp_path)).filter(pl.col(name) == time).collect()) == 1
+
+
+def test_a_level_with_the_name_of_a_column_gets_another(table):
+    with pytest.warns(UserWarning, match="but as '__index_level_0__'"):
+        table.write(numbers(7, 7).groupby("id").agg({"id": "count"}), "append")
+    table.write(numbers(1).groupby("id").agg({"id": "count"}), "append")
+    assert sorted(zip(*table.by_makers().to_pydict().values())) == [(1, 1), (2, 7)]
+
+
+def test_a_level_that_repeats_its_column_is_stored_once(table):
+    calls = []
+    rows = numbers(1, 2).set_index("id", drop=False)
+    table.write(rows.map_partitions(lambda part: calls.append(len(part)) or part, meta=rows), "append")
+    table.write(numbers(3, 4, keys=["a", None]).astype({"k": "category"}).set_index("k", drop=False, sort=False), "append")
+    with pytest.raises(ValueError, match="level 'id' differs from the column"):
+        table.write(rows.assign(id=1), "append")
+    assert table.by_makers().column_names == ["id", "k"] and ids(table) == [1, 2, 3, 4] and calls == [2]

@@ -10,10 +10,8 @@ import numpy as np
 import pandas as pd
 import pyarrow as pa
 
-from .... import _abi
-from ...._binding._warnings import advise
 from ...._computing._replay import require_real_types
-from ...._conversion import _carried, _dtypes, _labels, _logical, _nested
+from ...._conversion import _carried, _dtypes, _logical, _nested
 from ...._conversion._uuids import UUID
 from ...._support._pandas_versions import is_str
 from ..._calls._gaps import is_placeholder
@@ -24,25 +22,6 @@ from ..._types._categories import as_values, dtype_of
 # Both formats have signed integers only. uint64 is written if its values fit.
 WIDENED = {pa.uint8(): pa.int16(), pa.uint16(): pa.int32(), pa.uint32(): pa.int64(), pa.uint64(): pa.int64(),
            pa.float16(): pa.float32(), pa.large_string(): pa.string(), pa.large_binary(): pa.binary(), pa.date64(): pa.date32()}
-
-
-def with_index_as_columns(call: str, rows: Any) -> Any:
-    """Tables have no index: named levels become columns.   Errors: TypeError, ValueError."""
-    if getattr(rows, "ndim", None) != 2 or not hasattr(rows, "npartitions"):
-        raise TypeError(f"{call}: expected a lazy DataFrame, not a {type(rows).__name__}")
-    levels = list(rows._example().index.names)
-    if None in levels and not _abi.dk_frame_index_is_positional(rows._frame):
-        advise(f"{call}: an index level without a name is not stored. To store it, name it with rename_axis() or call "
-               "reset_index(); to drop it without this warning, call reset_index(drop=True)")
-    if hidden := [name for name in levels if name is not None and name in rows.columns]:
-        advise(f"{call}: the index level {hidden[0]!r} is not stored, only the column of that name. To store both, rename one; "
-               "to drop the index without this warning, call reset_index(drop=True)")
-    if named := [name for name in levels if name is not None and name not in rows.columns]:
-        columns = [*rows.columns, *named]
-        rows = rows.reset_index()[columns]
-    if shared := _labels.shared(rows._names()):
-        raise ValueError(f"{call}: several columns are called {shared}: rename them")
-    return rows if all(isinstance(name, str) for name in rows.columns) else rows.rename(columns=str)
 
 
 def is_category(dtype: Any) -> bool:

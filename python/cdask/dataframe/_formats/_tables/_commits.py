@@ -41,6 +41,11 @@ def stale_read_error(commit: Commit, time_travel: str) -> RuntimeError:
                         f"discard those commits, as in a restore, read the old state anew with {time_travel}")
 
 
+def stale_table_error(commit: Commit, kind: str) -> RuntimeError:
+    return RuntimeError(f"{commit.call}: {commit.name} has changed since this {kind} was loaded, and the overwrite could erase "
+                        f"those commits. Nothing was committed: load the {kind} anew, check its state, and write again")
+
+
 def look_again(commit: Commit, failure: Exception) -> tuple[Hashable, bool]:
     """The version after a failed attempt, and whether the attempt has had its effect nonetheless."""
     try:

@@ -12,13 +12,14 @@ import pyarrow as pa
 
 from ._access import imported, placed
 from ._column_types import fitted_columns, refuse_type, schema_of, table_type
-from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error
+from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error, stale_table_error
 from ._data_files import DataFile, DataFolder, null_error, without_nan
 from ._delta_actions import partition_string, statistics_json
 from ._delta_constraints import GENERATED, Constraints, constraints_of
 from ._delta_filters import Keys, partition_test
 from ._delta_history import History
 from ._delta_log import COLUMN_ID, PRIMITIVES, Address, Files, Layout
+from ._index import with_index_as_columns
 from ._reads import note_overwrite, restored_versions
 from ._snapshots import Snapshot, identity
 
@@ -77,6 +78,7 @@ class DeltaWrite:
     partition_filters: Any
     creation: dict[str, Any]  # the name, description and configuration of a new table
     custom_metadata: dict[str, Any]
+    loaded: Any  # the program's DeltaTable; None: it gave a path
     write_id: str = field(default_factory=new_write_id)
 
     def __post_init__(self) -> None:
@@ -131,24 +133,33 @@ class DeltaWrite:
                 raise stale_read_error(self, "read_delta(path, version=...)")
 
     def check_reads(self) -> None:
-        """Looks for conflicts between a read of the table and the start of the write.   Errors: RuntimeError."""
-        for version in self.reads.keys() - {self.first_version}:
-            error = stale_read_error(self, "read_delta(path, version=...)")
-            try:
-                then = self.address.open(version)
-                is_stale = then is None or self.replaces_others(Files(self.address, then))
-            except ValueError as problem:  # the log has lost that version
-                raise error from problem
-            if is_stale and not self.may_replace_commits(version):
-                raise error
+        """Looks for conflicts between a read of the table and the start of the write. If the rows come from elsewhere, loading
+        the DeltaTable was the read.   Errors: RuntimeError."""
+        if any(self.is_stale(version, own) for version, own in self.reads.items()):
+            raise stale_read_error(self, "read_delta(path, version=...)")
+        if self.reads or self.loaded is None or self.table is None:
+            return
+        loses_schema = self.layout is not self.old_layout and self.loaded.schema() != self.table.schema()
+        if loses_schema or self.loaded.metadata().id != self.table.metadata().id or self.is_stale(self.loaded.version(), set()):
+            raise stale_table_error(self, "DeltaTable")
 
-    def may_replace_commits(self, version: int) -> bool:
-        """Whether all since a read are maintenance, or overwrites from that same read."""
+    def is_stale(self, version: int, own: set[str]) -> bool:
+        if version == self.first_version:
+            return False
+        try:
+            then = self.address.open(version)
+            has_changed = then is None or self.replaces_others(Files(self.address, then))
+        except ValueError:  # the log has lost that version
+            return True
+        return has_changed and not self.may_replace_commits(version, own)
+
+    def may_replace_commits(self, version: int, own: set[str]) -> bool:
+        """Whether all since a version are maintenance, or the writes `own`."""
         history = History(self.address)
         commits = (history.information(one) if one in history.file_times else {}
                    for one in range(version + 1, self.first_version + 1))
         return version < self.first_version and all(
-            commit.get(WRITE_ID) in self.reads[version] or commit.get("operation") in MAINTENANCE for commit in commits)
+            commit.get(WRITE_ID) in own or commit.get("operation") in MAINTENANCE for commit in commits)
 
     def check_removable(self) -> None:
         """Readers match a remove action with its add action by the spelling of the path, so the old rows would stay."""
@@ -342,18 +353,23 @@ def keys_of(file: DataFile) -> Keys:
 
 def write_delta(rows: Any, address: Address, mode: str, *, schema: pa.Schema | None, partition_by: str | Sequence[str] | None,
                 partition_filters: Any, overwrite_schema: bool, creation: dict[str, Any], custom_metadata: Any,
-                compression: str | None, row_group_size: int | None, compute_kwargs: Any) -> None:
+                compression: str | None, row_group_size: int | None, compute_kwargs: Any, loaded: Any) -> None:
     if mode not in MODES:
         raise ValueError(f"{address.call}(mode={mode!r}): expected one of {', '.join(map(repr, MODES))}")
     if partition_filters is not None and not (len(partition_filters) and all(map(len, partition_filters))):
         raise ValueError(f"{address.call}: partition_filters has no condition: leave it out to replace the whole table")
     if (partition_filters or overwrite_schema) and mode != "overwrite" or partition_filters and overwrite_schema:
         raise ValueError(f"{address.call}: partition_filters and overwrite_schema need mode='overwrite', and exclude each other")
-    write = DeltaWrite(address, mode, partition_filters, creation, dict(custom_metadata or {}))
+    write = DeltaWrite(address, mode, partition_filters, creation, dict(custom_metadata or {}), loaded)
     if write.table is not None and mode == "ignore":
         return
     if write.table is not None and mode == "error":
         raise FileExistsError(f"{address.call}: {address.name} exists already: pass mode='append' or mode='overwrite'")
     keys = [partition_by] if isinstance(partition_by, str) else None if partition_by is None else list(partition_by)
+    if write.table is None or overwrite_schema:
+        columns = [one.name for one in schema] if schema else None
+    else:
+        columns = list(Layout.of(address, write.table).columns)
+    rows = with_index_as_columns(address.call, rows, columns, compute_kwargs)
     write.plan(rows, schema, keys, overwrite_schema)
     write.write(rows, compression, row_group_size, compute_kwargs)

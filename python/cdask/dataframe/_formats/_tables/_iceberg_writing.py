@@ -10,7 +10,7 @@ import pyarrow as pa
 from ...._conversion._uuids import UUID
 from ._access import imported, placed
 from ._column_types import fitted_columns, refuse_type, schema_of
-from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error
+from ._commits import WRITE_ID, commit_once, new_write_id, stale_read_error, stale_table_error
 from ._data_files import DataFile, DataFolder, unscaled, without_nan
 from ._iceberg_defaults import with_defaults
 from ._iceberg_log import (
@@ -96,6 +96,7 @@ class IcebergWrite:
         self.mode, self.write_id = mode, new_write_id()
         self.catalog = given.catalog if is_table(CALL, given) else load_catalog(CALL, catalog_name, properties)
         self.identifier = given.name() if is_table(CALL, given) else given
+        self.loaded = given if is_table(CALL, given) else None
         self.table: Any = None
         self.creation: Any = None  # the transaction that creates the table
         self.refresh()
@@ -130,17 +131,25 @@ class IcebergWrite:
             self.check_reads(rows)
 
     def check_reads(self, rows: Any) -> None:
-        """Looks for conflicts between a read of the table and the start of the write.   Errors: RuntimeError."""
-        table = self.first
-        if table is None:
+        """Looks for conflicts between a read of the table and the start of the write. If the rows come from elsewhere, loading
+        the Table was the read.   Errors: RuntimeError."""
+        if self.first is None:
             return
-        for number, own in note_overwrite(rows, table_key(table), self.write_id).items():
-            if self.may_replace_commits(number, own):
-                continue
-            has_expired = number is not None and table.snapshot_by_id(number) is None
-            if has_expired or self.replaces_others(
-                    [] if number is None else planned_files(CALL, table, table.scan(snapshot_id=number))):
-                raise stale_read_error(self, "read_iceberg(table, snapshot_id=...), through its catalog")
+        reads = note_overwrite(rows, table_key(self.first), self.write_id)
+        if any(self.is_stale(number, own) for number, own in reads.items()):
+            raise stale_read_error(self, "read_iceberg(table, snapshot_id=...), through its catalog")
+        if reads or self.loaded is None:
+            return
+        if table_key(self.loaded) != table_key(self.first) or self.is_stale(self.loaded.metadata.current_snapshot_id, set()):
+            raise stale_table_error(self, "Table")
+
+    def is_stale(self, number: int | None, own: set[str]) -> bool:
+        if self.may_replace_commits(number, own):
+            return False
+        table = self.target
+        has_expired = number is not None and table.snapshot_by_id(number) is None
+        return has_expired or self.replaces_others(
+            [] if number is None else planned_files(CALL, table, table.scan(snapshot_id=number)))
 
     def may_replace_commits(self, number: int | None, own: set[str]) -> bool:
         """Whether all since a snapshot are compactions, or the writes `own`."""

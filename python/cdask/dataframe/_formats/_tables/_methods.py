@@ -6,11 +6,11 @@ from typing import Any
 
 from ..._expression._collections import Collection
 from ._access import imported
-from ._column_types import with_index_as_columns
 from ._delta_log import Address
 from ._delta_writing import write_delta
 from ._iceberg_log import is_table, properties_of
 from ._iceberg_writing import IcebergWrite
+from ._index import with_index_as_columns
 
 # What to do instead of the keywords of deltalake and dask-deltatable.
 REMEDIES = {
@@ -92,16 +92,18 @@ class TableWriting(Collection):
             The rows do not fit the table's schema or constraints.
         RuntimeError
             Another writer has changed the schema, or the rows that were to be replaced. If the dataframe was read from this
-            table, changes of those rows count from that read on.
+            table, changes of those rows count from that read on. Otherwise they count from the version that a DeltaTable
+            has loaded.
         """
         address = Address.of("to_delta", path, storage_options, delta_storage_options)
-        write_delta(with_index_as_columns("to_delta", self), address, mode, schema=schema, partition_by=partition_by,
+        loaded = path if isinstance(path, imported("to_delta", "deltalake").DeltaTable) else None
+        write_delta(self, address, mode, loaded=loaded, schema=schema, partition_by=partition_by,
                     partition_filters=partition_filters, overwrite_schema=overwrite_schema,
                     creation={"name": name, "description": description, "configuration": configuration},
                     custom_metadata=custom_metadata, compression=compression, row_group_size=row_group_size,
                     compute_kwargs=compute_kwargs)
-        if isinstance(path, imported("to_delta", "deltalake").DeltaTable):
-            path.update_incremental()
+        if loaded is not None:
+            loaded.update_incremental()
 
     def to_iceberg(self, table_identifier: Any, catalog_name: str | None = None, *,
                    catalog_properties: Mapping[str, Any] | None = None, location: str | None = None, append: bool = False,
@@ -156,14 +158,16 @@ class TableWriting(Collection):
             The rows do not fit the table's schema.
         RuntimeError
             Another writer has changed the schema, or the rows that were to be replaced. If the dataframe was read from this
-            table, changes of those rows count from that read on.
+            table, changes of those rows count from that read on. Otherwise they count from the snapshot that a Table has
+            loaded.
         """
         if append and overwrite_partitions:
             raise ValueError("to_iceberg: pass append or overwrite_partitions, not both")
-        rows = with_index_as_columns("to_iceberg", self)
         write = IcebergWrite(table_identifier, catalog_name, properties_of(catalog_properties, storage_options),
                              "append" if append else "overwrite_partitions" if overwrite_partitions else "overwrite")
         write.snapshot_properties = dict(snapshot_properties or {})
+        columns = None if write.table is None else [one.name for one in write.table.schema().fields]
+        rows = with_index_as_columns("to_iceberg", self, columns, compute_kwargs)
         write.plan(rows, location, partition_by, table_properties)
         write.write(rows, storage_options, row_group_size, compute_kwargs)
         if is_table("to_iceberg", table_identifier):
