@@ -1,6 +1,8 @@
-"""Rows survive every pair of source, column type, state, preparation, operation, output, scheduler and memory budget.
+"""Rows survive every pair of source, column type, state, preparation, operation, output, scheduler and memory budget. Indexes
+survive every pair of key type, kind of index, partitioning, writer and scheduler.
 
-Plain Python is the oracle. CDASK_COMBINATIONS=n adds random cases up to n, and CDASK_COMBINATIONS_SEED draws others.
+Plain Python is the oracle of rows, and pandas that of indexes.
+CDASK_COMBINATIONS=n adds random cases up to n, and CDASK_COMBINATIONS_SEED draws others.
 """
 import collections
 import datetime as dt
@@ -15,9 +17,11 @@ import pyarrow as pa
 import pytest
 from combination_data import NESTED, STATES, TYPES, draw_files
 from combination_formats import OUTPUTS, SOURCES
+from combination_indexes import INDEXES, KEYS, PARTITIONS, WRITERS, draw_rows
 from combination_operations import OPERATIONS, PREPARATIONS
 
 import cdask
+import cdask.dataframe as dd
 from cdask.distributed import Client
 
 DIMENSIONS = {"type": TYPES, "operation": OPERATIONS, "source": SOURCES, "state": STATES, "output": OUTPUTS,
@@ -53,12 +57,12 @@ def allows(pair):
     return "type" in pair or any(all(allows({"type": type, name: value}) for name, value in pair.items()) for type in TYPES)
 
 
-def draw_cases(count):
-    cases = pairwise.cover(DIMENSIONS, allows, SEED, COSTLY)
-    return cases + pairwise.draw(DIMENSIONS, allows, SEED, max(count - len(cases), 0), COSTLY)
+def draw_cases(dimensions, allows):
+    cases, count = pairwise.cover(dimensions, allows, SEED, COSTLY), int(os.environ.get("CDASK_COMBINATIONS", "1"))
+    return cases + pairwise.draw(dimensions, allows, SEED, max(count - len(cases), 0), COSTLY)
 
 
-CASES = draw_cases(int(os.environ.get("CDASK_COMBINATIONS", "1")))
+CASES = draw_cases(DIMENSIONS, allows)
 
 
 def comparable(value):
@@ -123,3 +127,55 @@ def test_combination(seed, tmp_path, request):
     lost, invented = list(want - got), list(got - want)
     assert not lost and not invented, f"lost {lost[:3]}, invented {invented[:3]}"
     shutil.rmtree(tmp_path)
+
+
+# ---- indexes ----
+
+INDEX_DIMENSIONS = {"key": KEYS, "writer": WRITERS, "index": INDEXES, "partitions": PARTITIONS,
+                    "scheduler": DIMENSIONS["scheduler"]}
+
+
+def allows_index(pair):
+    match pair:
+        case {"writer": "delta" | "iceberg", "index": "unnamed level"}:  # which is left out with a warning
+            return False
+        case {"writer": "sql", "index": index}:  # pandas refuses a name that is taken
+            return "name" not in index.split()
+        case {"writer": "sql", "key": key}:  # pandas has all categories as TEXT
+            return not key.startswith(("bins", "categories of"))
+    return True
+
+
+# The last ones have a partition without any category, which takes more than a pair.
+INDEX_CASES = draw_cases(INDEX_DIMENSIONS, allows_index) + [
+    dict(zip(INDEX_DIMENSIONS, ["categories of integers and nulls", writer, "set in each partition", "first empty", "sync"]))
+    for writer in ("parquet", "parquet by pyarrow", "hive", "feather", "csv")]
+
+
+def comparable_key(value):
+    """Formats have bins as strings or structs, and times and decimals also as strings."""
+    if isinstance(value, dict):
+        value = pd.Interval(value["left"], value["right"])
+    if pd.isna(value):
+        return None
+    if isinstance(value, dt.date) or str(value).startswith("2024-"):
+        return pd.to_datetime(value, utc=True)
+    return str(value) if isinstance(value, pd.Interval) else float(value) if str(value).startswith("0.") else value
+
+
+def count_keys(columns):
+    return collections.Counter(zip(*(map(comparable_key, column) for column in columns)))
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("seed", range(len(INDEX_CASES)),
+                         ids=lambda seed: "-".join([str(seed), *map(INDEX_CASES[seed].get, INDEX_DIMENSIONS)]))
+def test_index_combination(seed, tmp_path, request):
+    case, rows = INDEX_CASES[seed], draw_rows(np.random.default_rng([SEED, seed]))
+    scheduler = request.getfixturevalue("client") if case["scheduler"] == "cluster" else case["scheduler"]
+    with cdask.config.set(scheduler=scheduler):
+        want, df = (INDEXES[case["index"]](one.assign(key=KEYS[case["key"]](one))[["key", "k", "n"]])
+                    for one in (rows, dd.from_pandas(rows, npartitions=3)))
+        got = WRITERS[case["writer"]](PARTITIONS[case["partitions"]](df), tmp_path)
+    assert count_keys(column.to_pylist() for column in got.columns) == count_keys(
+        column for _, column in want.reset_index(allow_duplicates=True).items())
