@@ -67,6 +67,8 @@ def test_a_cluster_confirms_guesses_too():
     with Client(processes=False, n_workers=1, dashboard_address=None) as client:
         for count in (len, lambda ids: len(ids.persist()), lambda ids: len(client.compute(ids).result())):
             assert count(with_column(Function(late_list)).explode("w").id) == 14
+            rows = with_column(Function(lambda number: number / 2), "int64")  # whose correction makes the later guess anew
+            assert count(rows.assign(v=rows.id.apply(Function(late_list), meta=("v", object))).explode("v").w) == 14
 
 
 def test_a_confirmation_repeats_no_call_and_serves_one_computation():

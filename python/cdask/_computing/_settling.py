@@ -111,7 +111,7 @@ def open_before_calls(last: Step) -> list[Guess]:
 def unconfirmed_guesses(last: Step, use: Use) -> list[Guess]:
     """Those that calls have relied on, although the plan does not check them."""
     steps = list(steps_up_to(last, skips_persisted=True))
-    relying = [step for step in steps if step.relied_on]
+    relying = [step for step in steps if step.relied_on and step is not last]
     if not relying:
         return []
     # A loop over partitions must not run a function on all of them each time.
@@ -183,6 +183,8 @@ def prepare(settles: bool = False, scheduler: Any = None, use: Use | None = None
     """Called before the running call hands its inputs to a scheduler. `settles`: a restart would be impossible or late, so the
     first results have to confirm weak guesses."""
     step = _running.call
+    if _running.is_replaying and settles and use and is_recording() and step.journals:  # no later call looks behind a persist()
+        confirm(step, unconfirmed_guesses(step, use), scheduler, None)
     if not is_recording() or _running.is_replaying or step.is_settled:
         return
     writes = any(commits(one.thing) for one in step.inputs)

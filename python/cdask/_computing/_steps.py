@@ -259,7 +259,7 @@ def steps_up_to(*lasts: Step, skips_persisted: bool = False) -> Iterator[Step]:
         step, is_due = stack.pop()
         if is_due:
             yield step
-        elif step not in seen and not (skips_persisted and step.journals):
+        elif step not in seen and not (skips_persisted and step.journals and step not in lasts):
             seen.add(step)
             stack += [(step, True), *((one.origin.step, False) for one in reversed(step.inputs) if one.origin)]
 
