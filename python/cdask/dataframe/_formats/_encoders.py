@@ -237,7 +237,8 @@ class ArrowEncoder(MapEncoder):
         if rows.columns.inferred_type in ("period", "interval", "timedelta64", "categorical", "boolean"):
             # pyarrow cannot restore such labels: it refuses the file, or reads "False" as True.
             rows = rows.set_axis(pd.Index(list(map(str, rows.columns)), name=rows.columns.name), axis=1)
-        table = table_beside_keys(rows, [name for name in rows.index.names if name in self.names and name not in rows.columns])
+        keys = [name for name in rows.index.names if name in self.names and name not in rows.columns]
+        table = table_with_distinct_levels(rows, keys)
         declared = [*(self.columns.get(name) for name in table.column_names[:rows.shape[1]]), *self.levels]
         for i, (field, of) in enumerate(zip(table.schema, declared)):
             if of is None and pa.types.is_dictionary(field.type):
@@ -280,6 +281,18 @@ def table_beside_keys(rows: pd.DataFrame, keys: list[Any]) -> pa.Table:
     notes = table.schema.pandas_metadata
     notes["columns"] = [noted for noted in notes["columns"] if noted["field_name"] not in names]
     return table.drop_columns(list(names)).replace_schema_metadata({b"pandas": json.dumps(notes)})
+
+
+def table_with_distinct_levels(rows: pd.DataFrame, keys: list[Any]) -> pa.Table:
+    """Older versions of pyarrow store two levels of one name under that name, and then refuse to read the file."""
+    names = list(rows.index.names)
+    if not (repeated := [i for i, name in enumerate(names) if name is not None and name in names[:i]]):
+        return table_beside_keys(rows, keys)
+    table = table_beside_keys(rows.rename_axis([None if i in repeated else name for i, name in enumerate(names)]), keys)
+    notes = table.schema.pandas_metadata
+    for i in repeated:
+        notes["columns"][i - len(names)]["name"] = notes["columns"][names.index(names[i]) - len(names)]["name"]
+    return table.replace_schema_metadata({**table.schema.metadata, b"pandas": json.dumps(notes)})
 
 
 def with_plain_notes(table: pa.Table, are_declared: list[bool]) -> pa.Table:
