@@ -203,7 +203,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 if is_built and not has_run:  # programs catch such errors, as hasattr() does
                     end_look()
                 raise
-        function = call
+        function, misfit = call, None  # whose traceback has this frame, which would keep persisted results until a collection
         if step and is_built and len(seen) > RESTARTS_UNPROBED:
             probe_guesses(step, kwargs)
 
