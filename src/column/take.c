@@ -4,6 +4,7 @@
 
 #include "column/children.h"
 #include "column/kernels/strings/word_copy.h"
+#include "column/null_tags.h"
 
 /* Values that lie anywhere are asked for so many rows before their turn: the processor by itself
  * waits for memory about twice as long. */
@@ -139,7 +140,9 @@ static void take_offsets(struct vec *vec, const struct view *view, const int64_t
     const struct view strings = *view; /* which the offsets written cannot change */
     for (int64_t i = 0; i < nrows; i++) {
         int64_t row = row_or_first(rows[i]);
-        to[i + 1] = end += (from[row + 1] - from[row]) & -(int64_t)is_there(&strings, rows[i]);
+        int64_t nbytes = from[row + 1] - from[row];
+        uint64_t is_tag = (rows[i] >= 0) & (nbytes == NULL_TAG_NBYTES);
+        to[i + 1] = end += nbytes & -(int64_t)(is_there(&strings, rows[i]) | is_tag);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "column/functions/rules.h"
 #include "column/kernels/strings/words.h"
 #include "column/nested/values.h"
+#include "column/null_tags.h"
 
 #define BLOCK        1024
 #define BRANCHES_MAX (FUNCTION_INPUTS_MAX / 2 + 1)
@@ -89,7 +90,7 @@ static dk_status append_strings(const struct branches *branches, const uint8_t *
     for (int64_t i = 0; i < count; i++) {
         uint8_t k = chosen[i];
         if (branches->has_nulls && is_missing(branches, k, start + i)) {
-            DK_TRY(vec_append_null(out));
+            DK_TRY(vec_append_null_of(out, branches->values[k], (start + i) * branches->steps[k]));
             continue;
         }
         struct word string = word_at(branches->values[k], (start + i) * branches->steps[k]);

@@ -4,6 +4,7 @@
 #include "column/functions/nested.h"
 
 #include "column/functions/rules.h"
+#include "column/null_tags.h"
 #include "column/nested/values.h"
 
 #define SIGN_BIT     (UINT64_C(1) << 63)
@@ -190,6 +191,28 @@ static dk_status object_kernel(const struct column_function *function,
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
+/* No object has a string as short as a tag. */
+static dk_status nulls_kernel(const struct column_function *function,
+                              const struct view *const *inputs, int32_t ninputs, struct vec *out,
+                              dk_error *err)
+{
+    (void)function, (void)ninputs;
+    if (vec_reset(out, 0) != DK_OK || vec_append_view(out, inputs[0]) != DK_OK)
+        return error_nomem(err);
+    for (int64_t row = 0; row < out->nrows; row++)
+        if (word_at(inputs[0], row).nbytes == NULL_TAG_NBYTES)
+            vec_set_null(out, row);
+    return DK_OK;
+}
+
+static dk_status nulls_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_TEXT;
+    return use->inputs[0].type == DK_TEXT
+               ? DK_OK
+               : error_set(err, DK_ETYPE, "%s needs strings", use->function->name);
+}
+
 #define OF_OBJECTS(called, number, says)                                                           \
     {                                                                                              \
         .name = "nested.object_" called, .op = (number), .help = (says), .least = 1, .most = 1,    \
@@ -201,5 +224,12 @@ const struct column_function object_functions[] = {
     OF_OBJECTS("bytes", RAW, "The eight bytes of a number, as NumPy pickles them."),
     OF_OBJECTS("key", KEY, "The key of a number or string."),
     OF_OBJECTS("frame", FRAMED, "The opcodes as one frame; missing if Python writes several."),
+    {.name = "nested.object_nulls",
+     .help = "The strings, of which those of one byte become nulls with that tag.",
+     .least = 1,
+     .most = 1,
+     .fails = FAILS_NEVER,
+     .rule = nulls_rule,
+     .kernel = nulls_kernel},
     {0},
 };

@@ -10,6 +10,7 @@
 #include "column/kernels/cast/unite.h"
 #include "column/kernels/elementwise/validity.h"
 #include "column/kernels/strings/words.h"
+#include "column/null_tags.h"
 
 /* ---- one of two ---- */
 
@@ -173,7 +174,7 @@ static dk_status choose_texts(enum choice choice, const struct view *condition,
         bool is_text =
             from->type == DK_TEXT || from->type == DK_CATEGORY; /* else: missing_value() */
         if (!is_text || view_is_null(from, row)) {
-            DK_TRY(vec_append_null(out));
+            DK_TRY(vec_append_null_of(out, from, row));
             continue;
         }
         struct word word = word_at(from, row);
