@@ -9,6 +9,7 @@
 #include "frame/ops/repartition/pieces.h"
 #include "frame/persisted.h"
 #include "frame/expr/unset.h"
+#include "frame/expr/lineage.h"
 #include "frame/expr/types.h"
 
 /* What each entry of a description is, in its order. Those from PIECES on may be left out. */
@@ -27,14 +28,15 @@ enum entry {
     FIELD_BOUNDS, /* for each column: its bound if it is NULLS_POSSIBLE, else null */
     UNSEEN_NULLS, /* for each column: whether it is NULLS_UNSEEN */
     INTEGER_KEYS, /* for each column: whether it is one */
+    LINEAGE,      /* for each column: its lineage_mark */
     AXES,         /* one for each dk_axis_property */
     NENTRIES = AXES + NAXIS_PROPERTIES
 };
 static const char *const entries[NENTRIES] = {
-    "is_frame",      "index_type",   "index_name",     "numbered",     "is_reduced",
-    "names",         "types",        "first_pieces",   "versions",     "index_is_positional",
-    "had_nulls",     "field_bounds", "unseen_nulls",   "integer_keys", "columns_names",
-    "columns_dtype", "index_dtype",  "index_frequency"};
+    "is_frame",      "index_type",    "index_name",   "numbered",       "is_reduced",
+    "names",         "types",         "first_pieces", "versions",       "index_is_positional",
+    "had_nulls",     "field_bounds",  "unseen_nulls", "integer_keys",   "lineage",
+    "columns_names", "columns_dtype", "index_dtype",  "index_frequency"};
 
 /* ---- describing ---- */
 
@@ -66,6 +68,8 @@ static dk_status describe_column(dk_frame frame, int32_t i, enum entry entry, dk
         *out = dk_value_bool(column->nulls >= NULLS_LIKELY);
     else if (entry == UNSEEN_NULLS)
         *out = dk_value_bool(column->nulls == NULLS_UNSEEN);
+    else if (entry == LINEAGE)
+        *out = dk_value_int(lineage_of_results(column));
     else if (entry == FIELD_BOUNDS)
         *out = column->nulls == NULLS_POSSIBLE ? dk_value_float(column->bound) : dk_value_null();
     else
@@ -143,6 +147,7 @@ static dk_status describe(dk_frame frame, dk_value *values)
     DK_TRY(list_columns(frame, FIELD_BOUNDS, &values[FIELD_BOUNDS]));
     DK_TRY(list_columns(frame, UNSEEN_NULLS, &values[UNSEEN_NULLS]));
     DK_TRY(list_columns(frame, INTEGER_KEYS, &values[INTEGER_KEYS]));
+    DK_TRY(list_columns(frame, LINEAGE, &values[LINEAGE]));
     DK_TRY(list_columns(frame, NAMES, &values[NAMES]));
     return list_columns(frame, TYPES, &values[TYPES]);
 }
@@ -299,6 +304,9 @@ static dk_status read_column(dk_context *dk, const struct description *descripti
         out->nulls = NULLS_LIKELY;
     if (is_true(item_of(description, INTEGER_KEYS, i)))
         out->integer_key = INTEGER_KEY_DERIVED;
+    dk_value mark = item_of(description, LINEAGE, i);
+    if (mark.kind == DK_KIND_INT && mark.as.integer > 0 && mark.as.integer <= LINEAGE_REMOVED_NULLS)
+        out->mark = (enum lineage_mark)mark.as.integer;
     return type_from_value(dk, description->types[i], &out->type, err);
 }
 

@@ -1,10 +1,12 @@
 /* dk_call(), and the functions that are typed often enough to have names of their own. */
 #include <stdio.h>
+#include <string.h>
 
 #include "column/logical/types.h"
 #include "frame/expr/build.h"
 #include "frame/expr/nested.h"
 #include "frame/expr/operate.h"
+#include "frame/expr/lineage.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/types.h"
 
@@ -19,6 +21,9 @@ dk_frame dk_call(const char *function, const dk_frame *inputs, size_t ninputs)
     for (size_t i = 1; i < ninputs; i++)
         if (inputs[i].expression->shape < widest->expression->shape)
             widest = &inputs[i];
+    if (strncmp(function, LINEAGE_PREFIX, strlen(LINEAGE_PREFIX)) == 0)
+        return hand_out_from(inputs, 1,
+                             lineage_call(function + strlen(LINEAGE_PREFIX), inputs, ninputs));
     return hand_out_from(widest, 1, call_function(function, inputs, ninputs));
 }
 

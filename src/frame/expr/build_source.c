@@ -18,6 +18,7 @@
 #include "frame/expr/date32.h"
 #include "frame/expr/integer_keys.h"
 #include "frame/expr/nested.h"
+#include "frame/expr/lineage.h"
 #include "frame/expr/nulls.h"
 #include "frame/ops/repartition/repartition.h"
 #include "frame/expr/unset.h"
@@ -53,6 +54,7 @@ static dk_frame frame_of_sources(dk_context *dk, const struct rowset *rows, bool
         if (rows->kind == ROWS_SOURCE) {
             const struct col *persisted = like ? like->columns[i] : NULL;
             nulls_of_source(&wanted, persisted);
+            wanted.mark = persisted ? lineage_of_results(persisted) : LINEAGE_UNMARKED;
             if (integer_key_of_source(dk->memory, &wanted, persisted) != DK_OK)
                 break;
         }

@@ -7,6 +7,7 @@
 #include "column/table.h"
 #include "frame/expr/effects.h"
 #include "frame/expr/integer_keys.h"
+#include "frame/expr/lineage.h"
 #include "frame/expr/nulls.h"
 #include "frame/expr/origins.h"
 #include "frame/ops/join/join.h"
@@ -318,6 +319,7 @@ static struct node *copy_col(struct memory *memory, const struct node *wanted)
     col->inputs = node_put(&at, like->inputs, inputs_nbytes);
     col->text = node_put_text(&at, like->text);
     origins_derive(col);
+    col->has_none = lineage_has_none(col);
     if (col->kind != COL_SOURCE || (col->rows && col->rows->kind != ROWS_SOURCE)) {
         nulls_derive(col);
         col->integer_key = integer_key_derive(col);
@@ -351,6 +353,8 @@ const struct col *col_intern(struct expressions *expressions, const struct col *
     col.node.token = col_token(wanted);
     if (type_number(col.type))
         col.node.token = token_mix(col.node.token, type_token(expressions, col.type));
+    if (col.mark)
+        col.node.token = token_mix(col.node.token, token_of(&col.mark, sizeof(col.mark)));
     col.node.has_effects = false;
     col.node.count_step = col_count_step;
     col.depth = col_depth(wanted);

@@ -81,6 +81,17 @@ enum integer_key {
     INTEGER_KEY_AS_READ
 };
 
+/* What a column's inputs do not say of its values in pandas (lineage.h). Descriptions of persisted
+ * rows store these numbers. */
+enum lineage_mark {
+    LINEAGE_UNMARKED,
+    LINEAGE_NONE,          /* its missing strings are None */
+    LINEAGE_CAST,          /* a user has cast it */
+    LINEAGE_PASSED,        /* a task function has made it of its input at the same position */
+    LINEAGE_EXPECTS_NULLS, /* persisted integers to which a step may have added nulls */
+    LINEAGE_REMOVED_NULLS  /* the same, and a later step may have removed them */
+};
+
 struct rowset {
     struct node node;
     enum rowset_kind kind;
@@ -143,6 +154,8 @@ struct col {
     const struct col *a;
     struct column *literal; /* of one row; a list has more */
     const char *text;       /* as the user wrote it: column name, frequency, literal */
+    enum lineage_mark mark;
+    bool has_none; /* by its mark, or by that of an input */
     /* col_intern() derives these from the inputs. The column of a ROWS_SOURCE brings its own. */
     enum nulls nulls;
     enum integer_key integer_key;

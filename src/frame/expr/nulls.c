@@ -101,11 +101,26 @@ static bool is_optional(const struct regroup *regroup, int32_t input)
                                            : how == HOW_LEFT || how == HOW_LEFT_ANTI);
 }
 
+bool nulls_are_added(const struct col *output)
+{
+    const struct regroup *regroup = output->rows->regroup;
+    int32_t nplaced = 0;
+    bool has_optional = false;
+    for (int32_t i = 0; i < regroup->ninputs; i++) {
+        bool is_placed = origin_in_input(regroup, output->number, i);
+        nplaced += is_placed;
+        has_optional |= is_placed && is_optional(regroup, i);
+    }
+    if (regroup->operator->kind == OPERATOR_CONCAT)
+        return nplaced < regroup->ninputs;
+    /* The key of an outer join comes from whichever side has the row. */
+    return (has_optional && nplaced == 1) || regroup->operator->adds_nulls;
+}
+
 static void derive_output(struct col *column, const struct regroup *regroup)
 {
     enum operator_kind kind = regroup->operator->kind;
     int32_t nplaced = 0;
-    bool has_optional = false;
     if (kind != OPERATOR_JOIN && kind != OPERATOR_SORT && kind != OPERATOR_CONCAT &&
         kind != OPERATOR_LIMIT)
         column->nulls = NULLS_UNKNOWN;
@@ -114,12 +129,9 @@ static void derive_output(struct col *column, const struct regroup *regroup)
         if (!origin)
             continue;
         nplaced++;
-        has_optional |= is_optional(regroup, i);
         inherit(column, origin, NULLS_LIKELY);
     }
-    /* The key of an outer join comes from whichever side has the row. */
-    if (regroup->operator->adds_nulls ||(kind == OPERATOR_CONCAT ? nplaced < regroup->ninputs
-                                                                 : has_optional && nplaced == 1))
+    if (nulls_are_added(column))
         column->nulls = NULLS_LIKELY;
     if (nplaced == 0 || (kind == OPERATOR_BARRIER && !regroup->operator->passes_columns))
         add_unknown_values(column);

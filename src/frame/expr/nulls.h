@@ -10,6 +10,8 @@
 void nulls_of_source(struct col *column, const struct col *persisted);
 /* Sets them for any other column. */
 void nulls_derive(struct col *column);
+/* Whether the operator that gives this column makes cells for which no input has a value. */
+bool nulls_are_added(const struct col *output);
 /* Sets `argument_nulls`. */
 void nulls_derive_arguments(struct rowset *rows);
 

@@ -10,6 +10,7 @@
 #include "column/types/label.h"
 #include "frame/expr/beside.h"
 #include "frame/expr/build.h"
+#include "frame/expr/lineage.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/date32.h"
 #include "frame/ops/cast.h"
@@ -283,6 +284,8 @@ static dk_status fill_column(const struct concat *concat, int32_t frame,
     int32_t at = find_in(concat, frame, column);
     if (at < 0 || column_is_missing(expression->columns[at])) {
         *out = missing_column(concat->dk, part->rows, concat->types[column]);
+        if (*out && at >= 0 && expression->columns[at]->has_none)
+            *out = lineage_marked(concat->dk, *out, LINEAGE_NONE);
         return *out ? DK_OK : error_nomem(err);
     }
     const struct col *values = expression->columns[at];

@@ -108,6 +108,21 @@ static dk_status pickled(dk_context *dk, struct trial *trial)
                            check_first, "nbff0000000000000bK\1");
 }
 
+static dk_status tagged_and_traced(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    dk_frame df;
+    DK_TRY(read_lines(dk, &df));
+    dk_frame k = dk_col(df, "k"), digits = dk_astype(k, DK_TEXT);
+    dk_frame filled =
+        call_two("fillna", call_two("where", k, call_two("gt", k, dk_int(dk, 1))), dk_int(dk, 0));
+    DK_TRY(built(call_two("lineage.paired_witness", filled, dk_int(dk, 0))));
+    dk_frame nulls = dk_call("nested.object_nulls", &digits, 1);
+    nulls = dk_call("lineage.set_none", &nulls, 1);
+    nulls = dk_call("lineage.with_none", &nulls, 1);
+    return compute_checked(call_two("fillna", nulls, dk_text(dk, "none")), check_first, "none");
+}
+
 static dk_status through_arrow(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -172,6 +187,7 @@ static const struct scenario scenarios[] = {
     {"split", split},
     {"comprehension", comprehension},
     {"pickled", pickled},
+    {"tagged_and_traced", tagged_and_traced},
     {"through_arrow", through_arrow},
     {"through_parquet", through_parquet},
     {"through_ipc", through_ipc},
