@@ -13,7 +13,7 @@ from concurrent.futures import CancelledError
 from typing import Any
 
 from . import _abi, _context, _tasks, config
-from ._binding import _exceptions, _signals
+from ._binding import _exceptions, _signals, _single_warnings
 from ._computing import _commits, _endings, _kept_results, _replay
 from ._computing._settling import offers_behind, withdraw_local
 from ._conversion import _values
@@ -438,6 +438,7 @@ def _perform(options, call):
         options.caller.variables.run(_kept_results.ticket.set, _kept_results.ticket.get())
     if options.is_processes:
         _exceptions.open_crossing()
+        _single_warnings.prepare_forks()
 
     def called():
         with _forked.forking(options.is_processes):
@@ -457,6 +458,8 @@ def _perform(options, call):
         else:
             status = _signals.watched(called, options.cancel)
     options.fail(status)
+    if options.is_processes:
+        _single_warnings.show_those_of_forks()
 
 
 def _perform_on_dask(options, call):

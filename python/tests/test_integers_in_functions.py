@@ -35,19 +35,18 @@ FUNCTIONS = {"partitions": lambda df, n: df.map_partitions(lambda part: part.x *
              "reduction with meta": lambda df, n: df.x.reduction(lambda x: (x * n).max(), lambda x: x.max(), meta=float)}
 
 
-@pytest.mark.filterwarnings("error:.*wrapped around")
+@pytest.mark.filterwarnings("error:the function gets")
 @pytest.mark.parametrize("name", [*FUNCTIONS, "combine"])
 def test_a_result_that_may_have_wrapped_is_warned_of(name):
     call = FUNCTIONS.get(name, lambda df, n: df.x.combine(df.k, lambda x, k: x * n))
-    assert np.max(call(joined(), 10**6).compute()) == 2 * 10**10
-    with pytest.warns(UserWarning, match="may have wrapped around"):
-        call(joined(), 10**15).compute()
+    with pytest.warns(UserWarning, match="gets column 'x' as integers.*can wrap around"):
+        assert np.max(call(joined(), 10**6).compute()) == 2 * 10**10
     assert np.max(call(joined().astype({"x": "float64"}), 10**15).compute()) == 2e19
 
 
-@pytest.mark.filterwarnings("error:.*wrapped around")
+@pytest.mark.filterwarnings("error:the function gets")
 def test_large_integers_that_are_meant_are_not_warned_of():
-    df = joined()
+    df = joined().astype({"x": "int64"})
     for rows in (df.astype({"x": "Int64"}), dd.from_pandas(RIGHT, npartitions=1)):
         rows.map_partitions(lambda part: part.x * 10**15).compute()
     assert df.assign(x=df.x + 2**60).map_partitions(lambda part: part.x + 1).max().compute() == 2**60 + 20_001

@@ -118,8 +118,9 @@ def test_index(labels: list[Any]) -> None:
 def test_values_keep_their_types(tmp_path: Path) -> None:
     table = pd.DataFrame({"n": [9, 10, 2], "x": [1.5, None, 2.0], "b": [True, False, True], "t": [DAY, None, DAY],
                           "c": pd.Categorical([3, 4, 3])})
-    expected = table.astype(object).where(table.notna(), None)
-    for rows in (dd.from_pandas(table, npartitions=2).astype(object), dd.from_pandas(expected, npartitions=2)):
+    with_none = table.astype(object).where(table.notna(), None)
+    for rows, expected in ((dd.from_pandas(table, npartitions=2).astype(object), table.astype(object)),
+                           (dd.from_pandas(with_none, npartitions=2), with_none)):
         assert (rows.dtypes == "object").all()
         assert repr(rows.compute().to_dict()) == repr(expected.to_dict())
         assert rows.x.where(rows.x.notna(), None).compute().tolist() == [1.5, None, 2.0]

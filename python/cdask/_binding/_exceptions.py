@@ -182,12 +182,12 @@ def open_crossing():
     _forked.flush()
     with _lock:
         if not _forked.is_owner():
-            _crossing = _open_anonymous_file()
+            _crossing = open_anonymous_file()
             fcntl.fcntl(_crossing, fcntl.F_SETFL, os.O_APPEND)
             _forked.own()
 
 
-def _open_anonymous_file() -> int:
+def open_anonymous_file() -> int:
     """A file without a name, in memory where possible: conda-forge's Python and macOS lack the call, and a container may refuse it."""
     with contextlib.suppress(AttributeError, OSError):
         return os.memfd_create("cdask-exceptions")

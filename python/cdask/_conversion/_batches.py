@@ -10,7 +10,8 @@ import pyarrow as pa
 
 from .. import _abi, _context
 from .._binding._errors import call
-from .._support._pandas_versions import IS_PANDAS_2, strings_from_arrow
+from .._support._pandas_versions import IS_PANDAS_2
+from ._null_tags import tagged_strings
 from ._uuids import UUID, with_uuids
 
 
@@ -90,7 +91,7 @@ def plain_values(column: pa.Array) -> Any:
     """Converts an Arrow array that is no dictionary to pandas' values: a writable numpy array, or an extension array."""
     kind = column.type
     if kind.id in STRING_IDS:
-        return strings_from_arrow(column)
+        return tagged_strings(column)
     if pa.types.is_integer(kind) and column.null_count:
         try:
             column = column.cast(pa.float64())

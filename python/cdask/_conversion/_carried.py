@@ -20,6 +20,7 @@ from .._support._collector import collector_paused
 from .._support._pandas_versions import STR
 from . import _logical, _nested, _objects
 from ._extensions import Extension, is_extension
+from ._null_tags import missing_objects
 from ._type_info import make_type
 
 OBJECT = make_type(_abi.DK_ID_OBJECT)
@@ -125,7 +126,7 @@ def restored(column: pd.Series, dtype: Any) -> pd.Series:
         numbers = pd.array(column, dtype="Int64").fillna(np.iinfo(np.int64).min).to_numpy(np.int64)
         return pd.Series(pd.PeriodIndex.from_ordinals(numbers, freq=dtype.freq), column.index, name=column.name)
     values = np.empty(len(column), dtype=object)
-    values[:] = None
+    values[missing] = missing_objects(column, missing) if is_any(dtype) else None
     there = np.flatnonzero(np.logical_not(missing))
     with collector_paused():
         values[there] = np.fromiter(_objects.decoded(column.to_numpy(object)[there].tolist()), object, len(there))

@@ -21,6 +21,8 @@ from ._date_objects import date_objects
 from ._dtypes import backed_dtype, is_arrow_time, is_date_type, is_dates, whole_type
 from ._extensions import is_extension
 from ._inference import keys_of, type_of_level
+from ._none_columns import NoneType, as_strings, none_columns, with_none
+from ._null_tags import with_tags_of
 from ._type_info import has_arrow_mark, info, is_masked
 from ._uuids import UUID
 
@@ -33,6 +35,8 @@ REPLACED_MAX = 8  # columns that are replaced one by one, which would take quadr
 
 
 def decoded(column: pd.Series, dtype: Any) -> pd.Series:
+    if isinstance(dtype, NoneType):
+        return with_none(column)
     if isinstance(dtype, CheckedType):
         return _logical.like(column, checked_integers(column.astype(dtype.dtype).array))
     if is_arrow_time(dtype):
@@ -50,6 +54,10 @@ def decoded_level(level: pd.Index, dtype: Any) -> pd.Index:
 
 
 def encoded(column: pd.Series, dtype: Any, as_days: bool) -> pd.Series:
+    if isinstance(dtype, NoneType):
+        return as_strings(column)
+    if _carried.is_any(dtype):
+        return with_tags_of(_carried.encoded(column, dtype), column)
     if _carried.is_carried(dtype):
         column = _carried.encoded(column, dtype)
     elif is_dates(dtype) and column.isna().all():  # which would be taken for strings
@@ -137,7 +145,8 @@ class PandasSchema:
     def to_encode(self, as_days: bool = False) -> PandasSchema:
         """The part that encode() needs."""
         has_dates = is_date_type if as_days else is_dates
-        return PandasSchema({i: of for i, of in self.columns.items() if _carried.is_carried(of) or has_dates(of)},
+        return PandasSchema({i: of for i, of in self.columns.items()
+                             if isinstance(of, NoneType) or _carried.is_carried(of) or has_dates(of)},
                             {i: of for i, of in self.levels.items() if _carried.is_carried(of)}, names=self.names)
 
     def encode(self, data: Any, as_days: bool = False) -> Any:
@@ -183,9 +192,18 @@ def with_checks(convert: PandasSchema | None, frame: Any) -> PandasSchema | None
     """`convert`, changed so that the Arrow-backed integers of `frame` do not wrap around in a user's function."""
     checked = {i: CheckedType(_dtypes.dtype(kind)) for i, kind in enumerate(column_kinds(frame))
                if has_arrow_mark(kind) and is_masked(kind) and _dtypes.dtype(kind).kind in "iu"}
-    if not checked:
+    return with_column_types(convert, checked)
+
+
+def with_column_types(convert: PandasSchema | None, types: dict[int, Any]) -> PandasSchema | None:
+    if not types:
         return convert
-    return dataclasses.replace(convert, columns=convert.columns | checked) if convert else PandasSchema(checked, {})
+    return dataclasses.replace(convert, columns=convert.columns | types) if convert else PandasSchema(types, {})
+
+
+def with_none_columns(convert: PandasSchema | None, frame: Any) -> PandasSchema | None:
+    """`convert`, changed so that a function gets objects for the columns of `frame` that were set to None."""
+    return with_column_types(convert, none_columns(frame))
 
 
 def receiving(lazy: Any, for_user: bool) -> Any:
@@ -198,7 +216,9 @@ def receiving(lazy: Any, for_user: bool) -> Any:
 
 def as_for_user(example: Any, lazy: Any) -> Any:
     """An example of `lazy` with the types that a user's function gets."""
-    restore = with_checks(restored_by(lazy._frame, backed_dtype), lazy._frame) if hasattr(lazy, "partitions") else None
+    if not hasattr(lazy, "partitions"):
+        return example
+    restore = with_none_columns(with_checks(restored_by(lazy._frame, backed_dtype), lazy._frame), lazy._frame)
     return restore(example) if restore else example
 
 

@@ -5,6 +5,7 @@ import sys
 import threading
 
 _owner = None  # the process that starts computations under processes
+_worker = None  # the last process that the library has forked
 _here = threading.local()  # .is_forking: whether the library is forking processes in this thread
 
 
@@ -21,8 +22,9 @@ def forking(is_forking=True):
 def _begin_child():
     """Gives a process of the library random numbers of its own, as Python's `random` does by itself. Other children have
     those that the program gave them."""
+    global _worker
     if getattr(_here, "is_forking", False):
-        _here.is_forking = False
+        _here.is_forking, _worker = False, os.getpid()
         random = sys.modules.get("numpy.random")
         if not hasattr(random, "get_bit_generator"):
             return  # nobody has imported it, or a thread was about to
@@ -56,6 +58,11 @@ def own():
 
 def is_owner():
     return _owner == os.getpid()
+
+
+def is_worker() -> bool:
+    """Whether this process was forked by the library."""
+    return _worker == os.getpid()
 
 
 def is_forked():

@@ -12,7 +12,7 @@ from .._binding._lifetime import column_strings
 from .._computing import _replay
 from .._conversion import _arrow, _axes, _carried, _dtypes, _labels, _logical, _words
 from .._conversion._extensions import is_extension
-from .._conversion._pandas_schema import arrow_of, restoring
+from .._conversion._pandas_schema import arrow_of, restoring, with_none_columns
 from .._support import _absent, _shown
 from .._binding._ignored import warn_of_unused
 from .._support._pandas_versions import IS_PANDAS_2, is_str
@@ -146,7 +146,7 @@ class Rows(Partitioned, Sorting, TimeSeries, Distinct, Aggregating, Common, Axes
 
     @property
     def _received(self):
-        return restoring(self._frame, for_user=True)
+        return with_none_columns(restoring(self._frame, for_user=True), self._frame)
 
     def _finish(self, value):
         restore = restoring(self._frame, for_user=True)

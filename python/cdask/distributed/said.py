@@ -9,7 +9,7 @@ import warnings
 from typing import Any, TextIO
 
 from .. import _tasks
-from .._binding import _task_warnings
+from .._binding import _single_warnings, _task_warnings
 from .._binding._warnings import tell_of_data
 from .._serializing import _pickling
 from .._support import _advice
@@ -86,6 +86,15 @@ def warn(message: str | Warning, category: type[Warning] | None = UserWarning, s
         _task_warnings.is_sent.reset(token)
 
 
+def warn_once(warning: _single_warnings.SingleWarning) -> None:
+    """For this package's tasks, on any scheduler. Dask's own client knows no keys, and shows that of each worker process."""
+    if not _tasks.running():
+        _single_warnings.show(warning)
+    elif _single_warnings.is_first(f"sent {warning.key}"):  # the client may be in this process, too
+        _tell("warn", {"message": pickle.dumps(warning.text), "category": pickle.dumps(UserWarning),
+                       "key_of_warning": warning.key})
+
+
 # At the client
 
 def _show_print(event: tuple[float, Any]) -> None:
@@ -101,6 +110,8 @@ def _show_warning(event: tuple[float, Any]) -> None:
     _, told = event
     if not isinstance(told, dict):
         warnings.warn(told, stacklevel=2)
+    elif "key_of_warning" in told:
+        _single_warnings.show(_single_warnings.SingleWarning(told["key_of_warning"], _pickling.unpickled(told["message"])))
     elif "classes" in told:
         warnings.warn(_task_warnings.rebuilt(told["text"].decode(errors="replace"), told["classes"]), stacklevel=2)
     elif "text" in told:

@@ -17,6 +17,7 @@ from ... import _abi, _context
 from ..._binding import _lifetime
 from ..._conversion import _carried, _labels, _logical
 from ..._on_dask._dask_protocol import is_dask_collection
+from ..._conversion._lineage import lineage
 from ...delayed import Delayed
 from ._from_memory import from_pandas
 
@@ -161,8 +162,9 @@ def of_all_rows(value):
     if value is not None and value is not pd.NA and value is not pd.NaT:
         return operand(value)
     nothing = operand(float("nan"))
-    return _lifetime.Lazy(_abi.dk_astype(nothing._frame, _abi.dk_type_named(b"datetime64[ns]") if value is pd.NaT
+    made = _lifetime.Lazy(_abi.dk_astype(nothing._frame, _abi.dk_type_named(b"datetime64[ns]") if value is pd.NaT
                                          else _abi.DK_TEXT))
+    return _lifetime.Lazy(lineage("set_none", made._frame)) if value is None else made
 
 
 def string_list(strings: list[bytes]) -> _abi.dk_names:

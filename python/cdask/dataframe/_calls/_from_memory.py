@@ -209,7 +209,8 @@ def with_known_missing(rows, data, schema):
     for i, (name, column, kind) in enumerate(zip(frame._names(), columns, frame._kinds())):
         has_no_type = column.dtype == object or column.dtype == pd.ArrowDtype(pa.null())
         if i not in schema.columns and (kind == _abi.DK_FLOAT64 and len(column) or has_no_type) and column.isna().all():
-            frame = frame._assigned({name: None if column.dtype == object else np.nan})
+            is_none = len(column) and column.iloc[0] is None
+            frame = frame._assigned({name: np.nan if column.dtype != object else None if is_none else pd.NA})
     return frame if data.ndim == 2 else frame["0"].rename(rows.name)
 
 

@@ -7,6 +7,7 @@ from ... import _abi
 from ..._binding._lifetime import array_type
 from ..._computing._replay import needs_record
 from ..._conversion import _axes, _labels
+from ..._conversion._lineage import lineage
 from .._expression._builders import column_of, renamed
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
@@ -51,8 +52,14 @@ def may_be_mapped_from(rows: Any, other: Any) -> bool:
             and not other.known_divisions)
 
 
+def share_row_numbers(rows: Any, other: Any) -> bool:
+    """Whether functions and filters have made both of the same partitions, each of which numbers its rows from 0."""
+    ours, theirs = (new_frame(lineage("origin", one._frame)) for one in (rows, other))
+    return may_be_mapped_from(other, rows) and is_beside(ours, theirs) and _abi.dk_frame_has_row_numbers(ours._frame)
+
+
 def is_matched_by_position(rows: Any, other: Any) -> bool:
-    return may_be_mapped_from(rows, other) and _abi.dk_frame_has_row_numbers(rows._frame)
+    return may_be_mapped_from(rows, other) and (_abi.dk_frame_has_row_numbers(rows._frame) or share_row_numbers(rows, other))
 
 
 def is_beside(rows: Any, other: Any) -> bool:

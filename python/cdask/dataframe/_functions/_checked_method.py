@@ -5,15 +5,11 @@ import ast
 import contextlib
 import functools
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
-import numpy as np
 import pandas as pd
 
-from ... import _tasks
-from .._calls._gaps import places_with_gaps
-from .._support._exact_results import EXACT_IN_FLOAT
 from ._methods import Method
 
 
@@ -69,58 +65,6 @@ class CheckedOperator:
 
     def __call__(self, *operands: Any) -> Any:
         return checked(self.__name__, self.operation, operands, self.places)
-
-
-def greatest_integer(thing: Any, kinds: str) -> int:
-    """The greatest magnitude among the values of these dtype kinds in a pandas or NumPy object; else 0."""
-    if isinstance(thing, pd.DataFrame):
-        places = [i for i, of in enumerate(thing.dtypes) if of.kind in kinds]
-        return max((greatest_integer(thing.iloc[:, i], kinds) for i in places), default=0)
-    if not isinstance(thing, (pd.Series, pd.Index, np.ndarray, np.generic)) or thing.dtype.kind not in kinds:
-        return 0
-    values = thing.dropna() if isinstance(thing, (pd.Series, pd.Index)) and thing.hasnans else thing
-    if thing.dtype.kind in "mM":
-        values = pd.Series(values).astype("int64")
-    values = np.asarray(values, "uint64" if thing.dtype.kind == "u" else "int64")
-    return max(int(values.max(initial=0)), -int(values.min(initial=0)))
-
-
-def watched_kinds(*lazies: Any) -> str:
-    """The dtype kinds that arithmetic gives for their integers with known gaps. Hashes are uint64, and rarely come from such."""
-    kinds = {types[i].kind for one in lazies if (places := places_with_gaps(one)) and (types := one._types())
-             for i, is_known in places.items() if is_known}
-    return "iu" if "u" in kinds else "".join(kinds)
-
-
-def warn_of_wrapping(name: str, kinds: str, made: Any, parts: Sequence[Any]) -> None:
-    """For what a user's function made of integers where pandas has floats. It may have effects, so it cannot run again with
-    floats. But nearly all values that have wrapped around lie beyond 2**53. Those are suspect, unless it got similar ones."""
-    if not kinds or (greatest := greatest_integer(made, kinds)) <= EXACT_IN_FLOAT:
-        return
-    levels = [one.index.get_level_values(i) for one in parts if isinstance(one, (pd.DataFrame, pd.Series))
-              for i in range(one.index.nlevels)]
-    if all(greatest > 2 * greatest_integer(one, "iumM") for one in (*parts, *levels)):
-        from ...distributed.said import warn
-        warn(f"{name}() returned integers beyond 2**53, which may have wrapped around. It gets integers for a column with "
-             'missing values, where pandas has floats: convert the column with astype("float64"), or with astype("Int64") to '
-             "keep integers")
-
-
-class Watched:
-    """Runs a call, whose result goes through warn_of_wrapping()."""
-
-    def __init__(self, call: _tasks.Call, name: str, kinds: str) -> None:
-        self.call, self.name, self.kinds = call, name, kinds
-
-    def __call__(self, *parts: Any) -> Any:
-        made = self.call.run(list(parts))
-        warn_of_wrapping(self.name, self.kinds, made, parts)
-        return made
-
-
-def watched(call: _tasks.Call, name: str, lazies: list[Any], nslots: int) -> _tasks.Call:
-    kinds = watched_kinds(*lazies)
-    return _tasks.Call(Watched(call, name, kinds), tuple(map(_tasks.Slot, range(nslots))), {}, True) if kinds else call
 
 
 def terms_of(line: str) -> list[str]:

@@ -11,20 +11,25 @@ from ... import _tasks
 from .._calls._arguments import refuse_lazy
 from .._support._typed import Typed, type_with_na, with_columns
 from .._types._integers import numpy_dtype
+from ._converted_numbers import DeclaredNumbers
 
 
 class Fitted(Typed):
     """Runs a call and converts its result to the dtypes of `meta`."""
 
-    def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = (), undeclared: Collection[Any] = ()) -> None:
+    def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = (), undeclared: Collection[Any] = (),
+                 numbers: DeclaredNumbers | None = None) -> None:
         """`widened` is for Checked, which cannot tell from rows that are int64 already. The `undeclared` columns have
-        their dtypes in `meta` from other results, and are not converted."""
+        their dtypes in `meta` from other results, and are not converted. `numbers` warns of conversions."""
         super().__init__(call, meta, only_missing=True)
-        self.widened, self.undeclared = widened, undeclared
+        self.widened, self.undeclared, self.numbers = widened, undeclared, numbers
         self.flagged: Collection[Any] = ()  # the labels of floats whose integers have yet to be noticed (_earlier_types.py)
 
     def converted(self, column: pd.Series, label: Any, wanted: Any) -> pd.Series:
-        return column if label in self.flagged and pd.api.types.infer_dtype(column) == "integer" else fitted(column, wanted)
+        made = column if label in self.flagged and pd.api.types.infer_dtype(column) == "integer" else fitted(column, wanted)
+        if self.numbers:
+            self.numbers.check(label, column, made)
+        return made
 
     def __call__(self, *parts: Any) -> Any:
         made = super().__call__(*parts)

@@ -15,19 +15,28 @@ from ... import _abi, _tasks
 from ..._computing import _replay
 from ..._conversion import _carried
 from ..._conversion._dtypes import backed_dtype
-from ..._conversion._pandas_schema import as_for_user, receiving, restored_by, restoring
+from ..._conversion._lineage import lineage
+from ..._conversion._pandas_schema import as_for_user, receiving, restored_by, restoring, with_none_columns
 from ...delayed import collect
 from .._calls._gaps import as_floats, for_function, with_new_gaps
-from .._calls._same_rows import beside, columns_of, is_beside, is_matched_by_position, labelled, share_partitions, side_by_side
+from .._calls._same_rows import (
+    beside,
+    columns_of,
+    is_beside,
+    is_matched_by_position,
+    labelled,
+    share_partitions,
+    share_row_numbers,
+    side_by_side,
+)
 from .._expression._builders import index_of
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, SeriesBase, new_scalar
 from .._support._exact_results import ExactIntegers, by_column, with_exact_integers
 from .._support._light_rows import ByFields
-from .._support._typed import Typed
+from .._support._typed import Typed, type_with_na
 from .._types._arrow_backed import WithArrowTimes, arrow_times, narrow_arrow_integers, with_marks_of, with_missing_of
 from .._types._categories import with_real_categories
-from ._checked_method import watched
 from ._gather import gathered, whole
 from ._guesses import corrected, has_several_zones
 from ._lookups import REPEATED_INDEX, aligned_lookup, lazy_if_index_repeats, lookup_keys, partitioned_like
@@ -35,9 +44,13 @@ from ._meta import example_index, first_rows, is_near, types_behind_object
 from ._methods import Method
 from ._null_bools import tells_objects_from_bools, with_whole_column_types
 from ._once import once
+from ._removed_nulls import Shown, all_columns
 from ._untyped_results import sample_of
 from ._user_meta import Mapping, is_narrow, mapped, mark_as_weak
 
+# In pandas, a column of floats stays one in these.
+PASSING_METHODS = frozenset("""abs add clip combine_first dropna fillna floordiv mask mod mul pow query radd replace rmul round
+                               rsub sub where""".split())
 UNALIGNABLE = ("Unalignable boolean Series provided as indexer (index of the boolean Series and of the indexed object do not "
                "match)")
 
@@ -78,6 +91,8 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
         call, rows = _tasks.Call(Apart(call, lazies), (_tasks.Slot(0),), {}, True), beside(lazies)
     for_user = isinstance(function, (ExactIntegers, ByFields)) or bool(arrow_times(first)) and has_trailing_nul((args, kwargs))
     received = {0: restoring(rows._frame, for_user)} | {i: receiving(lazy, for_user) for i, lazy in enumerate(given, 1)}
+    if is_combine or hasattr(function, "runs_user_code"):
+        received[0] = with_none_columns(received[0], rows._frame)
     received = {i: convert for i, convert in received.items() if convert}
     build = _abi.dk_map_rows if getattr(function, "keeps_rows", True) else _abi.dk_map_partitions
     build = _abi.dk_map_batches if getattr(function, "takes_batches", False) else build
@@ -104,10 +119,12 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
     call.received = received
     call, given = with_whole_column_types(call, rows, given) if needs_nulls else (call, given)
     call = once(call, 1 + len(given)) if calls_user else call
-    call = watched(call, "combine", [rows, *given], 1 + len(given)) if is_combine else call
     call = _tasks.Call(Typed(call, meta, only_missing=calls_user), tuple(map(_tasks.Slot, range(1 + len(given)))), {}, True)
     made_types = getattr(function, "made_types", None) if correction is None else None
-    made = rows._mapped(call, _tasks.register(function), meta, build, given, made_types, behind_object, guess=guess)
+    shown = Shown(all_columns(first).labels if rows is first else labels_beside(lazies)) if is_combine else None
+    made = rows._mapped(call, _tasks.register(function), meta, build, given, made_types, behind_object, guess=guess, shown=shown)
+    if name in PASSING_METHODS and not getattr(function, "accessor", None) and made._names() == first._names():
+        made = made._like(lineage("set_passed", made._frame))
     if calls_user and may_mislead(meta) and is_near(rows):
         mark_as_weak(guess, made)
     made = with_new_gaps(made) if getattr(function, "adds_gaps", False) else made
@@ -116,6 +133,11 @@ def rowwise(function: Callable, *args: Any, meta: Any = None, meta_is_guess: boo
     if getattr(function, "accessor", None) == "dt":
         made = with_missing_of(made, first)
     return first._of_values(made) if isinstance(first, RowsBase) else made
+
+
+def labels_beside(lazies: list[Collection]) -> dict[int, Any]:
+    """The user's labels for the columns of beside()."""
+    return dict(enumerate(label for lazy in lazies for label in lazy._names()))
 
 
 def has_trailing_nul(given: Any) -> bool:
@@ -215,7 +237,7 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     if isinstance(column, pd.Series) and column.dtype == object:  # only values tell what objects are
         meta = sample_of(column.dropna())
     if is_matched_by_position(rows, column):
-        return by_position(rows, column)
+        return by_position(rows, column, keeps_all=False, is_mask=is_mask)
     is_shared = share_partitions(rows, column)
     labels, column = lookup_keys(rows, lazy_if_index_repeats(rows, column))
     if is_shared or not isinstance(column, RowsBase):
@@ -226,25 +248,39 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     return rowwise(Matched(is_mask), labels, whole(column, labels.npartitions), own, meta=meta)
 
 
-def by_position(rows: Any, other: Any) -> Any:
-    """`other` with the rows of `rows`. Computing it fails unless their partitions have the same index."""
+def by_position(rows: Any, other: Any, keeps_all: bool = True, is_mask: bool = False, fill: Any = np.nan) -> Any:
+    """`other` with the rows of `rows`. Computing it fails unless their partitions have the same index, or a function has made
+    it of the same partitions. Then it may lack rows unless it `is_mask`, and have further ones unless the caller `keeps_all`.
+    The rows that it lacks get `fill`."""
+    may_differ = share_row_numbers(rows, other)
+    match = SameRowNumbers(may_differ and not is_mask, may_differ and not keeps_all, fill)
     columns: list[Any] = columns_of(other)
-    columns = [rowwise(SameRowNumbers(), index_of(rows), one, meta=pd.Series(dtype=one.dtype, name=one.name))
+    columns = [rowwise(match, index_of(rows), one, meta=pd.Series(dtype=one.dtype, name=one.name))
                for one in columns]
     return labelled(columns, other._names()) if other.ndim == 2 else columns[0]
 
 
 class SameRowNumbers:
-    """Gives the partition of another column, which must have the same row numbers: no others tell which row is meant."""
+    """Gives the partition of another column, matched by its row numbers: no others tell which row is meant."""
 
     __name__, takes_partitions, keeps_rows = "match", True, True
 
+    def __init__(self, may_lack_rows: bool, may_add_rows: bool, fill: Any) -> None:
+        self.may_lack_rows, self.may_add_rows, self.fill = may_lack_rows, may_add_rows, fill
+
+    def can_align(self, ours: pd.Index, theirs: pd.Index) -> bool:
+        return bool((self.may_lack_rows or self.may_add_rows) and theirs.is_unique
+                    and (self.may_lack_rows or ours.isin(theirs).all()) and (self.may_add_rows or theirs.isin(ours).all()))
+
     def __call__(self, labels: pd.Series, column: pd.Series) -> pd.Series:
-        if not column.index.equals(labels.index):
+        if column.index.equals(labels.index):
+            return column
+        if not self.can_align(labels.index, column.index):
             raise ValueError("cannot reindex on an axis with duplicate labels: each partition numbers its rows from 0, and the "
                              "other operand has different rows in it: "
                              "call reset_index(drop=True) before deriving the two operands")
-        return column
+        exact = column.astype(type_with_na(column.dtype))  # floats would round long integers
+        return exact.reindex(labels.index, fill_value=self.fill)
 
 
 class Matched:

@@ -11,6 +11,7 @@ from ... import _abi, _compute, _tasks
 from ..._computing import _replay
 from ..._conversion import _carried, _dtypes, _nested
 from ..._conversion._inference import type_of, types_of
+from ..._conversion._none_columns import none_columns
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import cast, with_types
 from ..._support._pandas_versions import STR
@@ -21,6 +22,7 @@ from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
 from .._translation._translate import PLAIN_TYPES, Translation
 from .._translation._values import INTEGERS, Untranslatable, as_untranslatable, kind_of
+from ._converted_numbers import DeclaredNumbers, warn_of_floats
 from ._fitting import Fitted, fitted, numpy_dtype
 from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
@@ -56,6 +58,7 @@ class OfSomeRows:
     def __init__(self, call: _tasks.Call, rows: Any) -> None:
         self.call, self.names, self.is_series = call, rows._names(), rows.ndim == 1
         self.restore = PandasSchema({i: _dtypes.dtype(kind) for i, kind in enumerate(rows._kinds()) if is_restored(kind)}, {})
+        self.restore.columns |= none_columns(rows._frame)
         self.index = example_index(rows._frame)  # for a correction of the guess
 
     def __call__(self, table: pd.DataFrame) -> Any:
@@ -161,7 +164,12 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
     if guess and not guess.is_probed and not is_declared:
         guess.probe = probe_of(translation, meta, guess)
     translation.keep_copies()
-    typed = on_partition(Fitted(call, meta) if is_declared else Typed(call, meta, only_missing=True))
+    # Python gets only some of the rows, whose integers may stand beside the floats of others.
+    numbers = DeclaredNumbers(declared, "iu") if is_declared else None
+    if is_declared and declared.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS) \
+            and translation.is_complete:
+        warn_of_floats(declared.name, declared.dtype)
+    typed = on_partition(Fitted(call, meta, numbers=numbers) if is_declared else Typed(call, meta, only_missing=True))
     try:
         if takes_objects and meta.ndim == 1 and meta.dtype == object and meta.isna().all():
             raise Untranslatable("its first result, which is None")  # Python's strings then stay objects

@@ -15,6 +15,7 @@ from ... import _abi, _tasks
 from ..._computing import _replay
 from ..._conversion import _carried
 from ..._conversion._inference import type_of
+from ..._conversion._null_tags import with_tags_of
 from ..._conversion._retyping import with_type
 from ..._support._pandas_versions import is_str
 from .._calls._hive_keys import tell_of_strings
@@ -40,12 +41,13 @@ def boxed(function: Callable, /, *args: Any, **kwargs: Any) -> list[Any]:
 
 def unboxed(call: _tasks.Call, rows: Any) -> pd.Series:
     """Rows that the function is spared have no box."""
-    results = (one[0] if type(one) is list else None for one in call.run([rows]))
+    results = (one[0] if type(one) is list else one for one in call.run([rows]))
     return pd.Series(np.fromiter(results, object, len(rows)), dtype=object)
 
 
 def as_strings(function: Callable, rows: Any) -> pd.Series:
-    return _carried.encoded(function(rows), _carried.OBJECTS)
+    objects = function(rows)
+    return with_tags_of(_carried.encoded(objects, _carried.OBJECTS), objects)
 
 
 def with_calls(values: Any, mask: Any, function: Callable, rows: Any, guess: Any = None) -> Any:

@@ -21,6 +21,7 @@ from ..._conversion import _arrow, _labels, _logical
 from ..._conversion._pandas_schema import receiving
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._support._typed import nullable
+from ._converted_numbers import DeclaredNumbers
 from ._fitting import Fitted, are_convertible, as_rows, columns_of, fitted, in_order_of, is_numeric, is_unknown, numpy_dtype
 from ._guesses import (
     Correction,
@@ -36,6 +37,7 @@ from ._guesses import (
 )
 from ._meta import as_described, example_index, has_index, is_scalar_meta
 from ._once import has_own_site, once
+from ._removed_nulls import Shown
 from ._untyped_results import sample_of
 
 LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
@@ -57,6 +59,11 @@ def shows_user(function: Any, args: tuple) -> bool:
 def wide_types_known_to(function: Any) -> dict[Any, Any] | None:
     """A function of this package that renames columns says which of its names have wide times."""
     return None if is_users(function) else getattr(function, "wide_types", None)
+
+
+def shown_by(function: Any) -> Shown | None:
+    """A function of this package that renames columns says which of them it passes to the user's."""
+    return getattr(function, "shown", None) if type(function).__module__.startswith("cdask.") else None
 
 
 def expected_by(function: Any, example: Any) -> Any:
@@ -160,6 +167,8 @@ class Mapping:
     enforces_meta: bool = True  # False: computed results keep their own name or column order
     widened: Collection[Any] = ()  # the narrow dtypes with gaps that are int64 in `rows`
     kept_call: _tasks.Call | None = None  # once(call), which computed_alone() shares
+    shown: Shown | None = None
+    numbers: DeclaredNumbers | None = None
 
     @property
     def nslots(self) -> int:
@@ -170,25 +179,26 @@ class Mapping:
 
     def run_by(self, runner: Callable, meta: Any) -> Any:
         return self.rows._mapped(self.call_of(runner), self.name, meta, self.build, self.given, wide_types=self.wide_types,
-                                 guess=self.guess)
+                                 guess=self.guess, shown=self.shown)
 
     def typed(self, meta: Any, complete: Callable | None = None, undeclared: Collection[Any] = ()) -> Any:
         call = self.kept_call = self.kept_call or once(self.call, self.nslots)
         if complete and self.guess:
             call = self.call_of(Completing(call, self.guess, meta, complete, self.build, self.enforces_meta))
-        return self.run_by(Fitted(call, meta, self.widened, undeclared), meta)
+        return self.run_by(Fitted(call, meta, self.widened, undeclared, self.numbers), meta)
 
 
 def mapping_of(rows: Any, function: Callable, *args: Any) -> Mapping:
     """function(partition, *args) for each partition."""
     call = _tasks.Call(function, (_tasks.Slot(0), *args), {}, True, {0: receiving(rows, True)} if rows._received else None)
-    return Mapping(rows, call, _tasks.register(function), wide_types=wide_types_known_to(function))
+    return Mapping(rows, call, _tasks.register(function), wide_types=wide_types_known_to(function), shown=shown_by(function))
 
 
 def mapped(mapping: Mapping, meta: Any, is_open: bool = False, complete: Callable | None = None) -> Any:
     """`is_open`: `meta` does not settle the types, even without object columns. complete(meta, sample) then does."""
     guess = _replay.new_guess(mapping.name, warns=True)
     own = dataclasses.replace(mapping, rows=for_function(mapping.rows), guess=guess, widened=narrow_with_gaps(mapping.rows))
+    own.numbers = mapping.numbers or DeclaredNumbers(meta)
     undeclared = [label for label, column in zip(labels_of(meta), columns_of(meta), strict=True) if is_unknown(column)]
     is_open = is_open or bool(undeclared)
     example = meta if corrected(guess) is None else expected_by(mapping.call.function, corrected(guess))
@@ -200,7 +210,7 @@ def mapped(mapping: Mapping, meta: Any, is_open: bool = False, complete: Callabl
         if not guess.correction and meta.ndim == 1 and is_unknown(meta):  # for operations that refuse strings
             guess.fallback = Correction(meta.iloc[:0].astype("int64"))
     if not mapping.enforces_meta:
-        alone = dataclasses.replace(mapping, rows=_replay.snapshot(mapping.rows), kept_call=own.kept_call)
+        alone = dataclasses.replace(mapping, rows=_replay.snapshot(mapping.rows), kept_call=own.kept_call, numbers=own.numbers)
         made._handle.alone = functools.partial(computed_alone, alone, meta, looks_of(made))
     return made
 

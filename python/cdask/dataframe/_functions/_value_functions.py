@@ -12,7 +12,6 @@ import pandas as pd
 from ... import _tasks
 from ..._conversion import _axes
 from .._calls._gaps import for_function
-from .._calls._native import as_declared
 from .._calls._same_rows import columns_of, labelled
 from .._support._exact_results import EXACT_IN_FLOAT, with_exact_integers
 from .._support._light_rows import ByFields, common_type
@@ -21,6 +20,7 @@ from .._translation._nested_inputs import has_integer_lists
 from .._translation._rows import fields_of
 from .._translation._values import Untranslatable
 from .._types._categories import as_values
+from ._converted_numbers import as_declared_by_meta
 from ._meta import as_described, tell_guess
 from ._methods import Method
 from ._rowwise import rowwise
@@ -97,7 +97,7 @@ def natively(method: Method, rows: Any, args: tuple, kwargs: dict[str, Any], dec
     name, slot = _tasks.name_of(function), _tasks.Slot(0)
     if isinstance(function, np.ufunc) and method.__name__ == "apply" and rows.ndim == 1:  # pandas passes the whole column
         made = function(rows, *further, **named)
-        if (made := made if declared is None else as_declared(made, declared) if declared.ndim == 1 else None) is None:
+        if (made := made if declared is None else as_declared_by_meta(made, declared) if declared.ndim == 1 else None) is None:
             raise Untranslatable("meta, which has another type")
         return made
 

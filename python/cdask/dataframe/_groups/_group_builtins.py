@@ -17,7 +17,8 @@ from ... import _abi
 from ..._conversion import _carried, _logical, _nested
 from ..._support._pandas_versions import IS_PANDAS_2, STR, is_str
 from .._calls._arguments import operand
-from .._calls._native import as_declared, made_of
+from .._calls._native import made_of
+from .._functions._converted_numbers import as_declared_by_meta
 from .._functions._meta import as_described, example_index
 from .._functions._translated import note
 from .._functions._translated_objects import column_of_objects, column_of_strings
@@ -144,7 +145,7 @@ def like_meta(made: Any, meta: Any) -> Any:
     if made is None or meta is None:
         return made
     example = as_described(meta)
-    return as_declared(made, example) if made.ndim == example.ndim == 1 else None
+    return as_declared_by_meta(made, example) if made.ndim == example.ndim == 1 else None
 
 
 def aggregated_by_builtin(groups: Any, func: Any, meta: Any, method: str = "agg") -> Any:

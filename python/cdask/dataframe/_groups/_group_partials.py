@@ -113,7 +113,7 @@ class Applied:
     __name__ = "apply"
 
     def __init__(self, partials: PartialResults, call: Any) -> None:
-        self.partials, self.call = partials, call
+        self.partials, self.call, self.shown = partials, call, call.shown._replace(convert=widened)
 
     def __call__(self, partition: pd.DataFrame) -> pd.DataFrame:
         cells = {name: np.full(len(partition), None, object) for name in (RESULTS, DIGEST, FILLER)}

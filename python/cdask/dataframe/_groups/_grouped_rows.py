@@ -20,12 +20,14 @@ from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._same_rows import columns_of, side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame, new_series
+from .._functions._converted_numbers import DeclaredNumbers
 from .._functions._gather import tell_of_gathering
 from .._functions._meta import as_described, example_of_schema, first_rows, tell_guess_of_groups, without_words
 from .._functions._once import called_once
 from .._functions._procedures import is_procedure
+from .._functions._removed_nulls import Shown
 from .._functions._rowwise import or_of_real_rows
-from .._functions._user_meta import like_meta, mapped, mapping_of, placeholders
+from .._functions._user_meta import is_users, like_meta, mapped, mapping_of, placeholders
 from .._operations._logical_methods import with_any_precision
 from .._support._typed import nullable, typed, types_of, with_columns
 from .._types._categories import with_real_categories
@@ -151,6 +153,15 @@ def has_function(thing: Any) -> bool:
     return callable(thing) or any(map(has_function, items))
 
 
+def has_users_function(thing: Any) -> bool:
+    """Callable objects of this package count, since they wrap the user's functions."""
+    if isinstance(thing, functools.partial):
+        return has_users_function((thing.func, thing.args, thing.keywords))
+    if isinstance(thing, (dict, list, tuple)):
+        return any(map(has_users_function, thing.values() if isinstance(thing, dict) else thing))
+    return is_users(thing) if isinstance(thing, types.FunctionType) else callable(thing)
+
+
 class ByGroup:
     """Calls a function with pandas' groups of a partition, which has the columns of `gathered()`."""
 
@@ -171,6 +182,13 @@ class ByGroup:
         self.is_declared = False  # `empty` is what the user's meta says, which the results may correct
         self.is_declared_series = False
         self.partials: Any = None  # what has reduced the rows, if they are not all
+
+    @property
+    def shown(self) -> Shown:
+        """Windows pass floats to their functions."""
+        is_window = self.method in ("rolling", "expanding", "ewm")
+        is_called = has_users_function(self.function.calls) and not self.partials and not is_window
+        return Shown(dict(enumerate(self.names, len(self.key_names) + self.nlevels)) if is_called else {})
 
     def expect(self, example: Any) -> None:
         self.empty = without_words(example)
@@ -525,7 +543,9 @@ def called_with(groups: Any, function: Called, rows: DataFrame, nlevels: int, me
         call.empty, call.is_declared = declared_example(call, rows, groups, meta), True
         call.is_declared_series = call.empty.ndim == 1
         is_settled = call.method in SOME_ROWS or call.method in ONE_A_ROW and all(call.empty.dtypes == "float64")
-        return finish(mapped(mapping_of(inputs(), call), call.empty, not is_settled))
+        mapping = mapping_of(inputs(), call)
+        mapping.numbers = DeclaredNumbers(call.empty, names={"0": call.names[0]} if call.is_series else None)
+        return finish(mapped(mapping, call.empty, not is_settled))
     example = with_real_categories(rows._example(), together(groups)[0], only_ordered=True)
     made = example_of(call, as_for_user(example, rows) if call.shows_user else example, groups)
     call.empty = without_words(made)

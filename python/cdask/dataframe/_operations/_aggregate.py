@@ -15,9 +15,9 @@ from .._calls._gaps import for_function
 from .._expression._collections import Collection
 from .._expression._kinds import ScalarBase, new_collection
 from .._functions import _fitting
-from .._functions._checked_method import warn_of_wrapping, watched_kinds
 from .._functions._gather import gathered, with_all_rows
 from .._functions._meta import as_described, is_scalar_meta
+from .._functions._removed_nulls import all_columns
 from .._functions._untyped_results import concatenated, loaded, pickled
 from .._functions._user_meta import is_narrow, is_users, mapped, mapping_of
 from ._reduced import one_row, reduced, rows_of
@@ -210,14 +210,13 @@ vars(of_chunks)["shows_user"] = True  # so its meta is a guess, to which no resu
 
 def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
     """The results of `chunk` in one partition. `meta` does not describe them, so they travel as pickles."""
-    mapping = mapping_of(for_function(rows), pickled_chunk, chunk, options, watched_kinds(rows))
+    mapping = mapping_of(for_function(rows), pickled_chunk, chunk, options)
+    mapping.shown = all_columns(rows)
     return mapping.typed(as_described(str)).repartition(npartitions=1)
 
 
-def pickled_chunk(part: Any, chunk: Callable, options: dict[str, Any], kinds: str = "") -> pd.Series:
-    made = _fitting.as_rows(as_rows(part, chunk, options))
-    warn_of_wrapping(name_of(chunk), kinds, made, [part])
-    return pd.Series([pickled(made)])
+def pickled_chunk(part: Any, chunk: Callable, options: dict[str, Any]) -> pd.Series:
+    return pd.Series([pickled(_fitting.as_rows(as_rows(part, chunk, options)))])
 
 
 def reduced_with_meta(chunks: Any, meta: Any, *how: Any) -> Any:

@@ -41,7 +41,7 @@ from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._null_bools import MapOfBools, has_bools
 from .._functions._numbered import paired_if_index
-from .._functions._rowwise import matched, rowwise
+from .._functions._rowwise import by_position, rowwise
 from .._functions._value_functions import with_function
 from .._support._method_summaries import SUMMARIES
 from .._types._categories import as_values, dtype_of, has_object_categories, is_ordered
@@ -221,8 +221,8 @@ def by_pandas(function: Method, rows: Any, args: tuple, kwargs: dict[str, Any], 
         args = tuple(paired_if_index(rows, one) for one in args)
         kwargs = {key: paired_if_index(rows, one) for key, one in kwargs.items()}
     if name in ("where", "mask"):
-        args = tuple(with_matching_positions(rows, one) for one in args)
-        kwargs = {key: with_matching_positions(rows, one) for key, one in kwargs.items()}
+        args = tuple(with_matching_positions(name, rows, one, i == 0) for i, one in enumerate(args))
+        kwargs = {key: with_matching_positions(name, rows, one, key == "cond") for key, one in kwargs.items()}
         if has_other_rows(rows, (*args, *kwargs.values())):
             called = AligningMethod(None, name)  # pandas matches the labels, and says what missing ones mean
             args, kwargs = arguments_to_align(name, rows, args, kwargs)
@@ -267,7 +267,7 @@ def copied(thing: Any) -> Any:
 
 
 class OfObjects(Method):
-    """Converts categories in the task, where a missing one stays NaN. A lazy column of objects would have None."""
+    """Converts categories in the task, where a missing one stays NaN."""
 
     def __call__(self, thing: Any, *args: Any, **kwargs: Any) -> Any:
         return super().__call__(thing.astype(object).where(thing.notna().array, np.nan), *args, **kwargs)
@@ -301,8 +301,11 @@ def arguments_to_align(name: str, rows: Any, args: tuple, kwargs: dict[str, Any]
             {key: needed(one, key == "cond") for key, one in kwargs.items()})
 
 
-def with_matching_positions(rows: Any, given: Any) -> Any:
-    return matched(rows, given) if is_matched_by_position(rows, given) else lazy_if_index_repeats(rows, given)
+def with_matching_positions(name: str, rows: Any, given: Any, is_condition: bool) -> Any:
+    """where() and mask() both replace the rows that the condition lacks."""
+    if not is_matched_by_position(rows, given):
+        return lazy_if_index_repeats(rows, given)
+    return by_position(rows, given, keeps_all=False, fill=name == "mask" if is_condition else np.nan)
 
 
 def has_other_rows(rows: Any, given: tuple) -> bool:

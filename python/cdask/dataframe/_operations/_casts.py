@@ -10,6 +10,7 @@ from ... import _abi, _tasks
 from ..._conversion import _carried, _dtypes, _labels, _logical
 from ..._conversion._dtypes import is_arrow_date, is_nullable, knows_categories, lists_categories
 from ..._conversion._extensions import is_extension
+from ..._conversion._lineage import lineage
 from ..._conversion._retyping import marked, with_categories, with_type
 from ..._conversion._sparse import dense_dtype
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, holds_strings, missing_as_string, pandas_dtype
@@ -23,7 +24,7 @@ from .._translation._conditions import native
 from .._types._arrow_backed import dtype_of_name, gets_mark, with_marks_of, without_mark
 from .._types._categories import dtype_of
 from ._logical_columns import cast_natively, cast_to_wide, is_parsed_as_times, parsed_as_wide
-from ._object_keys import as_objects, has_objects
+from ._object_keys import as_objects, has_objects, without_tags
 
 
 def is_cast_here(of, dtype):
@@ -137,6 +138,12 @@ def rounded_to_half(column):
     return column.astype("float16").astype("float32")
 
 
+def as_cast(rows: Any) -> Any:
+    """The result of astype(). Even if that has changed no type, pandas has the same ones now."""
+    made = rows._like(lineage("set_cast", rows._frame))
+    return rows if bytes(made._frame) == bytes(rows._frame) else made
+
+
 def is_nullable_integer(dtype):
     return is_nullable(dtype := pandas_dtype(dtype)) and dtype.kind in "iu"
 
@@ -200,7 +207,7 @@ class Casting(RowsBase):
                     return self.astype(dict.fromkeys(self._names(), dtype))
                 return self._cast(dtype).fillna(missing_as_string(self.dtype))
             made = dispatch(lambda: self._cast(dtype), lambda: rowwise(cast_by_pandas, self, dtype))
-            return with_marks_of(made, self) if dtype == "category" else made
+            return with_marks_of(made, self) if dtype == "category" else as_cast(made)
         if isinstance(self, SeriesBase):
             if list(dtype.keys()) != [self.name]:
                 raise KeyError("Only the Series name can be used for the key in Series dtype mappings.")
@@ -228,7 +235,8 @@ class Casting(RowsBase):
             if (has_objects(self) or _logical.is_decimal(self.dtype)) and is_unknown_category(dtype):
                 return rowwise(CategoriesOfObjects(None, "astype"), self)
             if has_objects(self) and (wanted := plain_target(dtype)) is not None:
-                return converted(self, dtype, pd.Series(dtype=wanted, name=self.name))
+                is_to_float = wanted.kind == "f" and _carried.is_any(self.dtype)  # float() refuses NA and NaT
+                return converted(without_tags(self) if is_to_float else self, dtype, pd.Series(dtype=wanted, name=self.name))
             if has_objects(self) and isinstance(dtype, pd.ArrowDtype) and _logical.is_decimal(dtype):
                 return rowwise(DecimalsOfObjects(dtype), self, meta=pd.Series(dtype=dtype, name=self.name))
             if is_extension(dtype):

@@ -18,8 +18,10 @@ import pyarrow as pa
 from ... import _abi
 from ..._binding._warnings import advise
 from ..._conversion import _carried, _nested, _objects
-from ..._conversion._dtypes import whole_type
+from ..._conversion._dtypes import is_dates, whole_type
 from ..._conversion._extensions import is_extension
+from ..._conversion._none_columns import none_columns
+from ..._conversion._null_tags import tag_of, with_tags
 from ..._conversion._retyping import with_type
 from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
@@ -43,6 +45,12 @@ def strings_of(objects: Any) -> Any:
 def objects_of(strings: Any) -> Any:
     """The opposite of strings_of()."""
     return with_type(strings, _carried.OBJECTS)
+
+
+def without_tags(objects: Any) -> Any:
+    """With None for each missing object."""
+    strings = strings_of(objects)
+    return objects._of_values(objects_of(made_of("where", strings, [strings.notna()])))
 
 
 def key_part(strings: Any) -> Any:
@@ -80,14 +88,26 @@ def numbers_to_objects(column: pd.Series) -> pd.Series:
     return pd.Series(strings_from_arrow(strings), column.index, STR, column.name, copy=False)
 
 
-def as_objects(column: Any) -> Any:
-    """A lazy column of any type as Python objects. Integers and bools stay such beside missing values."""
+def to_tagged_objects(column: pd.Series, tag: int) -> pd.Series:
+    return with_tags((numbers_to_objects if column.dtype.kind in "if" else to_objects)(column), tag)
+
+
+def missing_value_of(column: Any) -> Any:
+    """In pandas' astype(object)."""
+    if none_columns(column._frame) or _carried.is_carried(column.dtype) or is_dates(column.dtype):
+        return None
+    return getattr(column.dtype, "na_value", pd.NaT if column.dtype.kind in "mM" else np.nan)
+
+
+def as_objects(column: Any, has_none: bool = False) -> Any:
+    """A lazy column of any type as Python objects. Integers and bools stay such beside missing values, which `has_none`
+    replaces by None."""
     if has_objects(column):
         return column._like(_abi.dk_astype(column._frame, _carried.OBJECT))
+    tag = 0 if has_none else tag_of(missing_value_of(column))
     if isinstance(column.dtype, np.dtype) and column.dtype.kind in "iub":
         column = column.astype(type_with_na(column.dtype))
-    function = numbers_to_objects if column.dtype.kind in "if" else to_objects
-    return objects_of(rowwise(function, column, meta=pd.Series(["a"], dtype=STR, name=column.name)))
+    return objects_of(rowwise(to_tagged_objects, column, tag, meta=pd.Series(["a"], dtype=STR, name=column.name)))
 
 
 def have_common_type(columns: list[Any]) -> bool:

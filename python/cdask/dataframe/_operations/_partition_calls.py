@@ -10,12 +10,13 @@ from ..._computing import _replay
 from ..._conversion import _arrow, _carried, _labels, _logical, _values
 from ..._computing._collections import compute
 from ..._binding._ignored import DEFAULT_TRUE, warn_of_unused
-from ..._conversion._pandas_schema import PandasSchema, receiving, restoring, with_checks
+from ..._conversion._lineage import lineage
+from ..._conversion._retyping import with_columns
+from ..._conversion._pandas_schema import PandasSchema, receiving, restoring, with_checks, with_none_columns
 from ...delayed import collect, delayed
 from .._calls._gaps import for_function, narrow_with_gaps
 from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowsBase, new_frame, new_series
-from .._functions._checked_method import watched
 from .._functions._earlier_types import flagging, in_earlier_types, keep_integers
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
@@ -31,19 +32,21 @@ from .._functions._meta import (
     with_index_of_result,
 )
 from .._functions._once import once
+from .._functions._removed_nulls import watching_integers
 from .._functions._user_meta import (
     Completing,
     Mapping,
     expected_by,
     is_users,
     mapped_partitions,
+    shown_by,
     shows_user,
     wide_types_known_to,
     with_first_values,
 )
 from .._support._typed import Typed
 from .._types._arrow_backed import with_index_mark_of, with_marks_of
-from .._types._results import levels_made, types_made
+from .._types._results import levels_made, none_columns_made, types_made
 from ._conversions import partitions_to_numeric
 from ._dask_collections import array_of, is_array, package
 from ._to_datetime import mapped_natively
@@ -178,6 +181,8 @@ class PartitionCalls(RowsBase):
             found |= {key: func.wide_types[name] for key, name in names.items() if name in func.wide_types}
         received = {i: receiving(one, for_user) for i, one in enumerate(lazies) if i and one is not None}
         received[0] = with_checks(restoring(self._frame, True), self._frame) if for_user else restoring(self._frame)
+        if for_user or (shown := shown_by(func)) and shown.labels:
+            received[0] = with_none_columns(received[0], self._frame)
         received = {i: convert for i, convert in received.items() if convert}
         if is_told:
             received[1] = functools.partial(partition_info, self.divisions)
@@ -197,15 +202,16 @@ class PartitionCalls(RowsBase):
             call = once(call, len(lazies))
         call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
         return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found,
-                                 marks_times=is_given or not for_user, wide_types=wide_types_known_to(func), guess=guess)
+                                 marks_times=is_given or not for_user, wide_types=wide_types_known_to(func), guess=guess,
+                                 shown=shown_by(func))
 
     def _mapped(self, call, name, meta, build=_abi.dk_map_partitions, given=(), types=None, behind_object=None,
-                marks_times=True, wide_types=None, guess=None):
+                marks_times=True, wide_types=None, guess=None, shown=None):
         """Runs `call` with every partition, which is its slot 0; `build` says what else it gets, and what goes with the
         result. `name` is that of the tasks. The lazy objects `given` are in the last slots. `types` are those that tables do
         not have; default: those of `meta`, and `behind_object` those that it cannot tell. `marks_times`: plain times in `meta`
         may stand for Arrow-backed ones. `wide_types`: as in levels_made(). With a `guess`, a partition
-        that does not fit `meta` corrects it."""
+        that does not fit `meta` corrects it. `shown`: as in watching_integers()."""
         meta = as_meta(meta)
         types = (types_made(meta, self) if types is None else types) | (behind_object or {})
         schema = PandasSchema.of_example(meta, types)
@@ -217,8 +223,11 @@ class PartitionCalls(RowsBase):
             build = _abi.dk_map_partitions  # a function of rows runs only for columns that are used
         widened = narrow_with_gaps(self, *given) if is_users_call else ()
         source, *given = map(for_function, (self, *given)) if widened else (self, *given)
-        if is_users_call and isinstance(call.function, Typed) and build is not _abi.dk_map_rows:  # map() passes Python's integers
-            call.function.call = watched(call.function.call, name.decode(), [source, *given], len(slots))
+        if is_users_call and isinstance(call.function, Typed):
+            call.function.objects = [label for label, of in types.items() if _carried.is_any(of)]
+        inputs = {0: source, **dict(enumerate(given, 1 + is_told))}
+        gets_partitions = bool(shown) or is_users_call and build is not _abi.dk_map_rows  # map() passes Python's integers
+        nones = none_columns_made(meta, self, schema, shown and shown.labels) if gets_partitions or meta.ndim == 2 else {}
         flagged = keep_integers(call.function, name, guess, meta) if guess else []
         if is_users_call and type(call.function) is Typed and meta.ndim == 1 and len(meta) and meta.isna().all():
             completing = Completing(call, guess, meta.iloc[:2], functools.partial(with_first_values, meta.iloc[:2]), build)
@@ -227,13 +236,18 @@ class PartitionCalls(RowsBase):
             by_label = {_labels.plain(key): of for key, of in types.items() if _carried.is_carried(of)}
             checked = Checked(call, guess, meta, by_label, build is not _abi.dk_map_rows, not schema.levels, widened)
             call = _tasks.Call(checked, slots, {}, True)
-        if (stored := schema.to_encode()).columns or stored.levels:
+        stored = schema.to_encode()
+        stored.columns |= nones if is_users_call else {}
+        if stored.columns or stored.levels:
             call = _tasks.Call(Encoding(call, stored), slots, {}, True)
             if _logical.name_of(self._index_type):  # also for functions that only pass the index on
                 call.received = {0: PandasSchema({}, {0: self._index_type})}
         if is_users_call:
-            call, flags = in_earlier_types(call, {0: source, **dict(enumerate(given, 1 + is_told))})
+            call, flags = in_earlier_types(call, inputs)
             given = [*given, *flags]
+        if gets_partitions:
+            call, witnesses = watching_integers(call, inputs, shown)
+            given = [*given, *witnesses]
 
         def built(call, example):
             if guess:
@@ -248,6 +262,7 @@ class PartitionCalls(RowsBase):
         made = flagging(built, call, stored.encode(meta), flagged, guess) if flagged else built(call, stored.encode(meta))
         if build is _abi.dk_map_rows:  # the index keeps its types
             schema.levels = {}
+        made = with_columns(made, nones, lambda column, _: column._like(lineage("set_none", column._frame)))
         rows = with_marks_of(schema.typed(made), self, marks_times)
         tell_of_strings(self, made=None if is_users_call else rows)
         return with_index_mark_of(rows, self) if marks_times and build is not _abi.dk_map_rows else rows

@@ -9,6 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ..._conversion import _labels
+from ..._conversion._carried import is_any
 from ..._support._pandas_versions import holds_strings, is_str
 from .._calls._arguments import operand
 from .._calls._gaps import has_gaps
@@ -17,7 +18,7 @@ from .._calls._stored_values import class_stored_as, stored_members, stored_valu
 from .._expression._builders import column_of
 from .._functions._rowwise import or_of_real_rows
 from .._support._exact_results import EXACT_IN_FLOAT
-from ._object_keys import as_objects
+from ._object_keys import as_objects, without_tags
 
 Pairs = list[tuple[Any, Any]]
 NOT_GIVEN = pd.api.extensions.no_default
@@ -74,7 +75,9 @@ def with_none(rows: Any, *args: Any, **kwargs: Any) -> Any:
     def replaced_by(column: Any, own: Pairs) -> Any:
         others = [(old, new) for old, new in own if not is_nan(old)]
         made = column.replace([old for old, _ in others], [new for _, new in others]) if others else column
-        return as_objects(made) if can_be_nan(column) else made
+        if is_any(made.dtype):
+            return without_tags(made)
+        return as_objects(made, has_none=True) if can_be_nan(column) else made
 
     pairs = given_pairs(rows, args, kwargs)
     if not pairs or not all(has_single_values(own) and makes_none_of_nan(own) for own in pairs.values()):

@@ -2,13 +2,14 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
 from ... import _tasks
+from ..._conversion._null_tags import has_tags
 
 HAS_FLOATS = "cdask.has_floats"  # in the attrs of a result: the function has returned floats, so they are no integers beside gaps
 
@@ -20,6 +21,7 @@ class Typed:
         """`only_missing`: columns keep their type, unless missing values explain it."""
         self.call, self.only_missing = call, only_missing
         self.types = types_of(meta)
+        self.objects: Collection[Any] = ()  # the labels of a user's objects, which keep their missing values
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))
@@ -33,7 +35,17 @@ class Typed:
             made = made.reindex(columns=list(self.types))  # str.partition() of missing texts has one column
         if pd.api.types.is_scalar(made) and pd.isna(made) and not isinstance(self.types, dict):
             made = pd.Series([None])
-        return typed(made, self.types, self.only_missing)
+        return typed(with_missing_objects(made, self.objects), self.types, self.only_missing)
+
+
+def with_missing_objects(made: Any, labels: Collection[Any]) -> Any:
+    """pandas makes floats of a partition that has only NaN, of which typed() would make None."""
+    if isinstance(made, pd.Series):
+        return made.astype(object) if None in labels and made.dtype != object and made.isna().all() else made
+    if not labels or not isinstance(made, pd.DataFrame) or not made.columns.is_unique:
+        return made
+    others = [label for label, of in made.dtypes.items() if label in labels and of != np.dtype(object)]
+    return with_columns(made, {label: with_missing_objects(made[label], [None]) for label in others})
 
 
 def typed(made: Any, types: Any, only_missing: bool = False) -> Any:
@@ -91,6 +103,8 @@ def nullable(column: pd.Series, wanted: Any) -> pd.Series:
     Other values stay as they are."""
     if isinstance(wanted, pd.CategoricalDtype):  # whose categories are made up
         return column if isinstance(column.dtype, pd.CategoricalDtype) else column.astype("category")
+    if wanted == np.dtype(object) and has_tags(column):  # pandas 2 has no other dtype for such strings
+        return column
     if column.isna().all() and (wanted.kind != "f" or column.dtype.kind != "f"):
         return pd.Series([None] * len(column), column.index, dtype=object, name=column.name).astype(type_with_na(wanted))
     if wanted.kind == "b":

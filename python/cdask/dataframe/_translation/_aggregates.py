@@ -13,6 +13,7 @@ from typing import Any, Protocol
 import numpy as np
 import pandas as pd
 
+from ..._conversion._none_columns import none_columns
 from ..._conversion._pandas_schema import restoring
 from ._bytecode import dict_of, dict_with_keys
 from ._conditions import native
@@ -87,6 +88,8 @@ def checked(column: Any) -> Any:
     """Other types have other aggregates in pandas' Series than in its groups."""
     dtype = column.dtype
     is_known = dtype in (np.int64, np.float64, bool) or dtype.kind in "mM" or pd.api.types.is_string_dtype(dtype)
+    if none_columns(column._frame):
+        raise Untranslatable("a column that was set to None")
     if has_restored_types(column) or not is_known:
         raise Untranslatable(f"a column of the type {dtype}")
     return column

@@ -13,6 +13,9 @@ from ..._binding._lifetime import Lazy
 from ..._computing import _replay
 from ..._computing._steps import as_when_built, running_step
 from ..._conversion import _carried, _dtypes, _logical
+from ..._conversion._none_columns import none_columns
+from ..._conversion._null_tags import tag_of
+from .._calls._gaps import is_placeholder
 from . import _aggregates, _formatting, _objects  # noqa: F401 - they register their rules
 from ._bytecode import IS_KNOWN_PYTHON, instructions_of
 from ._calls import each_case
@@ -40,6 +43,7 @@ from ._values import (
     Value,
     as_untranslatable,
     is_missing,
+    is_nan,
     kind_of,
     noun_of,
     stored,
@@ -68,6 +72,10 @@ def check_enabled() -> None:
 def as_stored(column: Any) -> tuple[Any, type, Any]:
     """A column as a Column stores it, the class of its values, and what stands for a missing one."""
     dtype, (number,) = column.dtype, column._kinds()
+    if none_columns(column._frame):
+        if not is_placeholder(column):
+            raise Untranslatable("a column that was set to None, and may have NaN too")
+        return column, str, None
     if number == _abi.DK_TEXT or isinstance(dtype, pd.StringDtype) and dtype.na_value is pd.NA:
         return native("astype", column, "str"), str, NAN if number == _abi.DK_TEXT else pd.NA
     if is_nested(column):
@@ -199,8 +207,8 @@ class Translation:
         return self.is_complete and self.has_all_cases
 
     def remember(self, objects: Any) -> None:
-        """For later functions of the column of the results, in which None stands for all missing values."""
-        value = Value(Case(where, None if is_missing(thing) else thing) for where, thing in self.results
+        """For later functions of the column of the results."""
+        value = Value(Case(where, NAN if is_nan(thing) else thing) for where, thing in self.results
                       if is_missing(thing) or kind_of(thing) in OBJECTS)
         remember(objects, self.scope, value, self.has_all_cases and len(value) == len(self.results))
 
@@ -260,7 +268,10 @@ class Translation:
         doubt = scope.conditions.any([*scope.doubts, *self.too_large])
         if not cases or doubt == ALWAYS:
             raise Untranslatable(f"results that are not of the type {wanted}")
-        values = scope.chosen(cases, self.is_complete)
+        tags = [(where, chr(tag_of(thing))) for where, thing in self.results
+                if self.has_objects and is_missing(thing) and thing is not None]
+        values = scope.chosen(cases + tags, self.is_complete)
+        values = native("nested.object_nulls", values) if tags else values
         values = native("astype", values, "timedelta64[ns]") if wanted.startswith("timedelta64") else values
         return native("astype", values, NANOSECONDS if wanted == "date" else wanted), None if doubt is None else scope.mask(doubt)
 
@@ -270,11 +281,13 @@ def of_values(column: Any, function: Callable, args: Sequence[Any], kwargs: dict
     scope = made.scope
     argument = input_of(scope, column)
     if ignores_na and _carried.is_any(column.dtype):
-        made.finish(scope.compacted(each_case(scope, [argument], lambda one: None if one is None else made.run(value_of(one)))))
+        results = each_case(scope, [argument], lambda one: one if is_missing(one) else made.run(value_of(one)))
+        made.finish(scope.compacted(results))
     elif ignores_na:
-        is_absent = native("isna", as_stored(column)[0])
+        lazy, _, missing = as_stored(column)
+        is_absent = native("isna", lazy)
         scope.where = scope.conditions.of(is_absent, False)
-        made.finish(Value([*within(scope.where, made.run(argument)), *within(scope.conditions.of(is_absent), value_of(None))]))
+        made.finish(Value([*within(scope.where, made.run(argument)), *within(scope.conditions.of(is_absent), value_of(missing))]))
     else:
         made.finish(made.run(argument))
     made.check_items(column)

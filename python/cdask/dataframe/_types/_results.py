@@ -8,7 +8,8 @@ import pandas as pd
 
 from ..._conversion import _carried, _dtypes, _labels, _logical
 from ..._conversion._inference import type_of, unclear_columns
-from ..._conversion._pandas_schema import types_with_labels
+from ..._conversion._none_columns import NoneType, none_columns
+from ..._conversion._pandas_schema import PandasSchema, types_with_labels
 from ..._conversion._uuids import are_uuids
 from ..._support._pandas_versions import holds_strings
 from .._expression._index_levels import levels_of
@@ -62,6 +63,16 @@ def types_made(meta: Any, rows: Any) -> dict[Any, Any]:
     own = [of for of in map(_dtypes.dtype, set(rows._kinds())) if _carried.is_carried(of)]
     before = dict(zip(rows._names(), rows._types(), strict=True)) if own and meta.ndim == 2 else {}
     return {key: of for key, example in unclear_columns(meta) if (of := type_made(example, own, before.get(key))) is not None}
+
+
+def none_columns_made(meta: Any, rows: Any, schema: PandasSchema, labels: dict[int, Any] | None) -> dict[int, NoneType]:
+    """The string columns in `meta` that have the name of a column of None in `rows`. The function may know that by `labels`."""
+    if not (given := none_columns(rows._frame)):
+        return {}
+    labels = labels or dict(enumerate(rows._names() if rows.ndim == 2 else [rows.name]))
+    names = {labels[i] for i in given if i in labels}
+    dtypes = meta.dtypes.items() if meta.ndim == 2 else [(meta.name, meta.dtype)]
+    return {i: NoneType() for i, (name, of) in enumerate(dtypes) if name in names and i not in schema.columns and of.kind == "O"}
 
 
 def logical_level_made(level: pd.Index, own: Any) -> Any:
