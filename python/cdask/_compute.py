@@ -13,7 +13,7 @@ from concurrent.futures import CancelledError
 from typing import Any
 
 from . import _abi, _context, _tasks, config
-from ._binding import _exceptions, _signals
+from ._binding import _exceptions, _signals, _single_warnings
 from ._computing import _commits, _endings, _kept_results, _replay
 from ._computing._plans import use_of
 from ._computing._steps import note_misfit
@@ -451,6 +451,7 @@ def _perform(options, call):
         options.caller.variables.run(_kept_results.ticket.set, _kept_results.ticket.get())
     if options.is_processes:
         _exceptions.open_crossing()
+        _single_warnings.prepare_forks()
 
     def called():
         with _forked.forking(options.is_processes):
@@ -471,6 +472,8 @@ def _perform(options, call):
             status = _signals.watched(called, options.cancel)
     with OverflowsAsMisfits():
         options.fail(status)
+    if options.is_processes:
+        _single_warnings.show_those_of_forks()
 
 
 def _perform_on_dask(options, call):
