@@ -192,6 +192,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 if not corrects(misfit, step, seen):
                     raise
                 has_settled, unconfirmed = False, ()
+                misfit.__traceback__ = None  # its cycle with this frame would keep a cluster's results until a collection
             elif unconfirmed or isinstance(problem, TooDeepError):
                 raise
             elif is_built and step.is_provisional:  # the call may accept the real types
@@ -203,7 +204,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 if is_built and not has_run:  # programs catch such errors, as hasattr() does
                     end_look()
                 raise
-        function, misfit = call, None  # whose traceback has this frame, which would keep persisted results until a collection
+        function = call
         if step and is_built and len(seen) > RESTARTS_UNPROBED:
             probe_guesses(step, kwargs)
 
