@@ -335,16 +335,16 @@ static dk_frame nulls_of_witness(dk_frame series, enum reach reach, int64_t numb
 
 static bool is_integer_literal(dk_frame x)
 {
-    return !x.expression->error && x.expression->shape == SHAPE_LITERAL &&
-           x.expression->columns[0]->kind == COL_LITERAL &&
+    return x.expression->shape == SHAPE_LITERAL && x.expression->columns[0]->kind == COL_LITERAL &&
            x.expression->columns[0]->type == DK_INT64;
 }
 
 dk_frame lineage_call(const char *name, const dk_frame *inputs, size_t ninputs)
 {
+    for (size_t i = 0; i < ninputs; i++)
+        if (inputs[i].expression->error)
+            return inputs[i];
     dk_frame x = inputs[0];
-    if (x.expression->error)
-        return x;
     enum shape shape = x.expression->shape;
     bool has_rows = shape == SHAPE_FRAME || shape == SHAPE_SERIES;
     if ((has_rows || shape == SHAPE_LITERAL) && strcmp(name, "set_none") == 0)
