@@ -1,6 +1,8 @@
 """No result rests on a guessed type that the function has not confirmed, and no look at a lazy object changes a result."""
+import gc
 import itertools
 import threading
+import weakref
 
 import dask
 import numpy as np
@@ -69,6 +71,20 @@ def test_a_cluster_confirms_guesses_too():
             assert count(with_column(Function(late_list)).explode("w").id) == 14
             rows = with_column(Function(lambda number: number / 2), "int64")  # whose correction makes the later guess anew
             assert count(rows.assign(v=rows.id.apply(Function(late_list), meta=("v", object))).explode("v").w) == 14
+
+
+def test_a_restart_on_a_cluster_keeps_no_persisted_result_alive():
+    with Client(n_workers=1, dashboard_address=None):
+        gc.disable()
+        try:
+            persisted = weakref.ref(with_column(Function(float)).persist())
+            assert persisted() is None
+        finally:
+            gc.enable()
+
+
+def test_bools_with_none_that_meta_calls_integers_compare_as_in_pandas():
+    assert (with_column(Function(lambda number: number % 2 == 0 or None), "int64").w != 1).sum().compute() == 6
 
 
 def test_a_confirmation_repeats_no_call_and_serves_one_computation():

@@ -97,11 +97,14 @@ def rebuilt(places):
     for filename, line, name in reversed(places):
         code = compile("\n" * ((line or 1) - 1) + "raise problem", filename, "exec").replace(co_name=name)
         try:
-            exec(code, {"problem": Exception(), "__name__": name})
+            exec(code, {"problem": Exception, "__name__": name})
         except Exception as problem:
             inner = problem.__traceback__.tb_next
             trace = types.TracebackType(trace, inner.tb_frame, inner.tb_lasti, inner.tb_lineno)
-    return trace
+    try:
+        return trace
+    finally:
+        trace = inner = None  # their frames refer to this one: a cycle would keep the callers' futures until a collection
 
 
 def received(raised):
@@ -142,10 +145,10 @@ class _Unpickler(Unpickler):
 def received_traceback(raised):
     """The traceback that belongs to the exception, or None."""
     try:
-        trace = unpickled(raised["traceback"]) if raised.get("traceback") else None
+        found = [unpickled(raised["traceback"]) if raised.get("traceback") else None]
     except Exception:
         return None
-    return trace if isinstance(trace, types.TracebackType) else None
+    return found.pop() if isinstance(found[0], types.TracebackType) else None  # no variable may keep it, as in rebuilt()
 
 
 keep_path(bare, linked, rebuilt)
