@@ -1,5 +1,7 @@
 """No two tasks write to one stored chunk of a Zarr array at once, so every value arrives under every scheduler."""
 # ruff: noqa: F811
+import subprocess
+import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import dask
@@ -81,3 +83,8 @@ def test_each_chunk_of_a_region_is_written_once_without_a_lock(zarr, region, mon
     SOURCE.store(array, regions=region, lock=False, scheduler=cdask.get_sync)
     expected[region][:12, :12] = VALUES
     assert np.array_equal(array[:], expected) and len(keys) == len(set(keys)) > 1
+
+
+def test_a_store_that_was_imported_first_follows_the_grid_too():
+    program = "from dask.array import store; import cdask.array, dask.array; assert store is dask.array.store"
+    subprocess.run([sys.executable, "-c", program], check=True)

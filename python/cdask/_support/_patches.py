@@ -211,7 +211,8 @@ def replace(internal: Internal, make: Callable[[Any], Any], node: Any = None) ->
     setattr(holder, name, made)
     related = internal.owner.partition(".")[0], "distributed"
     for loaded, module in sys.modules.copy().items() if inspect.ismodule(holder) else ():
-        if loaded.partition(".")[0] in related and getattr(module, "__dict__", {}).get(name) is original:
+        is_programs = internal is STORE and type(module) is type(sys)  # the original would lose values there too
+        if (is_programs or loaded.partition(".")[0] in related) and getattr(module, "__dict__", {}).get(name) is original:
             setattr(module, name, made)
 
 
