@@ -18,7 +18,7 @@ from ._computing import _commits, _endings, _kept_results, _replay
 from ._computing._plans import use_of
 from ._computing._steps import note_misfit
 from ._conversion import _values
-from ._overflows import Overflow, OverflowsAsMisfits
+from ._native_misfits import ErrorsAsMisfits, NativeMisfit
 from ._serializing import _pickled_exceptions
 from ._support import _forked
 from ._binding._annotations import SubmitOptions
@@ -296,7 +296,7 @@ def run_on(function, lazies, options, *out, discard=None):
 def refuse_second_commit(misfit, lazies, commits_last=False):
     """Rules out a restart if a write may have been committed."""
     if (guess := _replay.guess_of(misfit)) and any(_abi.dk_frame_has_effects(one._frame) for one in lazies):
-        misfit.is_final |= not (commits_last if isinstance(misfit, Overflow) else
+        misfit.is_final |= not (commits_last if isinstance(misfit, NativeMisfit) else
                                 _commits.commits_wait_for(frame_array(lazies), guess.check, commits_last))
 
 
@@ -470,7 +470,7 @@ def _perform(options, call):
             status = _signals.watched_with_callbacks(called, options.cancel)
         else:
             status = _signals.watched(called, options.cancel)
-    with OverflowsAsMisfits():
+    with ErrorsAsMisfits():
         options.fail(status)
     if options.is_processes:
         _single_warnings.show_those_of_forks()
@@ -485,6 +485,6 @@ def _perform_on_dask(options, call):
         get = on_client(options.filled, options.dask_client, options.submit.wished, options.is_streamed)
     with _replay.outside_calls(), Batch():
         status = call.run()
-    with OverflowsAsMisfits():
+    with ErrorsAsMisfits():
         get.check()
         options.fail(status)

@@ -1,4 +1,5 @@
 """Files whose first rows, or first file, do not show all columns and types give the values that pandas reads."""
+import contextlib
 import datetime
 import gzip
 import json
@@ -48,6 +49,22 @@ def test_late_json_keys_and_types(tmp_path, name, usual, late):
 def test_late_nested_json(tmp_path, usual, late):
     (tmp_path / "a.json").write_bytes(lines_of({"a": usual}, {"a": late}))
     assert values_of(dd.read_json(tmp_path / "a.json", nested=True).a.compute())[NUSUAL] == late
+
+
+@pytest.mark.parametrize("is_cluster", [False, True])
+def test_numbers_become_strings_only_when_a_late_string_is_read(tmp_path, is_cluster):
+    (tmp_path / "a.json").write_bytes(lines_of({"kind": "sum", "a": 1}, {"kind": "log", "a": "hot", "b": 2}))
+    with Client(n_workers=1, dashboard_address=None) if is_cluster else contextlib.nullcontext():
+        df = dd.read_json(tmp_path / "a.json")
+        assert df[df.kind == "sum"].a.sum().compute() == NUSUAL + 3 and df.b.sum().compute() == 2
+        with pytest.warns(UserWarning, match="column 'a' has int64 in the sample"):
+            assert df.a.value_counts().compute().to_dict() == {"1": NUSUAL + 3, "hot": 1}
+
+
+def test_late_keys_are_bounded(tmp_path):
+    (tmp_path / "a.json").write_bytes(lines_of({}, {}) + "".join(f'{{"id {i}": 1}}\n' for i in range(1100)).encode())
+    with pytest.warns(UserWarning, match="'id 1024' is left out"):
+        assert len(dd.read_json(tmp_path / "a.json").padding.compute()) == NUSUAL + 1104
 
 
 def test_json_files_between_the_sampled_ones(tmp_path):

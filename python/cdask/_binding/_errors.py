@@ -88,6 +88,8 @@ def exception(error):
     made.key = error.key.decode(errors="replace") or None
     if error.status == _abi.DK_EOVERFLOW:
         made.dk_overflow = True  # as workers mark it
+    elif error.status == _abi.DK_EPARSE:
+        made.dk_parse_error = True
     tell_part(made, error)
     return made
 

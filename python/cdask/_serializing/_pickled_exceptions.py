@@ -118,7 +118,8 @@ def received(raised):
         problem.args = tuple(readable(arg) if isinstance(arg, str) else arg for arg in problem.args)
         if type(problem) is ValueError:
             from .._support import _file_errors  # pandas takes a while
-            problem = _file_errors.of_worker(str(problem), hasattr(problem, "dk_parse_error"))
+            problem, marks = _file_errors.of_worker(str(problem), hasattr(problem, "dk_parse_error")), vars(problem)
+            vars(problem).update(marks)
         elif type(problem) is KeyError and len(problem.args) == 1 and isinstance(problem.args[0], str):
             from .._support import _file_errors
             problem = _file_errors.missing(problem.args[0])

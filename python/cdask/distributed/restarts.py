@@ -8,7 +8,7 @@ from typing import Any
 
 from .. import _abi, _compute
 from .._computing import _replay
-from .._overflows import NarrowGuess
+from .._native_misfits import NarrowGuesses
 
 
 class Restart:
@@ -17,7 +17,7 @@ class Restart:
     def __init__(self, submit: Callable[[list[Any]], list[Any]], lazies: list[Any], futures: list[Any]) -> None:
         self.submit, self.journal, self.has_begun = submit, _replay.journal(), threading.Lock()
         self.commits_last = _compute.has_one_writer(lazies)
-        self.narrow = NarrowGuess()
+        self.narrow = NarrowGuesses()
         self.replacing = threading.RLock()  # so that the state and the exception of a future are those of one task
         self.lazies = weakref.WeakKeyDictionary(zip(futures, map(_replay.traced_copy, lazies), strict=True))
         for future in futures:

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/warnings.h"
 #include "base/plain.h"
 #include "base/utf8.h"
 #include "column/kernels/temporal/date_text.h"
@@ -42,7 +43,8 @@ struct inference {
     struct vector columns; /* struct seen */
     struct text name;
     size_t nlines;
-    int32_t nwhole; /* files that the sample has to their end */
+    size_t nsampled; /* columns */
+    int32_t nwhole;  /* files that the sample has to their end */
     enum json_access access;
     bool finds_nested;
 };
@@ -331,11 +333,38 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
 
 /* ---- beyond the sample ---- */
 
+enum {
+    LATE_KEYS_MAX = 1024
+}; /* more are rather values, such as ids, and each makes lookups slower */
+
+static dk_status see_late_line(void *self, struct json_line *line)
+{
+    struct inference *inference = self;
+    bool has_room = inference->columns.count < inference->nsampled + LATE_KEYS_MAX;
+    return has_room ? see_line(self, line) : DK_ENOTSUP;
+}
+
+static void warn_of_late_strings(const struct inference *inference,
+                                 const struct json_column *sampled)
+{
+    const struct json_source *source = inference->source;
+    const struct seen *all = inference->columns.data;
+    for (size_t i = 0; i < inference->nsampled; i++) {
+        size_t nquoted = all[i].ntexts - all[i].nwords;
+        if (sampled[i].type != DK_TEXT && source->columns[i].type == DK_TEXT &&
+            all[i].nnumbers + all[i].nbools > nquoted)
+            warnings_tell(source->files->warnings,
+                          "column '%s' has %s in the sample and other values later, so all are "
+                          "read as strings: convert them, or pass dtype= for it",
+                          all[i].name, dk_type_name(sampled[i].type));
+    }
+}
+
 static dk_status see_checked_lines(struct inference *inference, struct json_check *check,
                                    int64_t sample)
 {
     struct seen *all = inference->columns.data;
-    size_t count = inference->columns.count;
+    size_t count = inference->nsampled = inference->columns.count;
     for (size_t i = 0; i < count; i++) {
         bool is_empty = !all[i].nnumbers && !all[i].nbools && !all[i].ntexts && !all[i].has_nested;
         check->columns[i].tree = &all[i].tree;
@@ -346,7 +375,7 @@ static dk_status see_checked_lines(struct inference *inference, struct json_chec
         all[i].is_confirmed = !check->columns[i].has_misfit;
     const struct json_range *ranges = check->ranges.data;
     for (size_t i = 0; check->has_failed && i < check->ranges.count; i++)
-        DK_TRY(json_range_visit(inference->source->files, &ranges[i], see_line, inference));
+        DK_TRY(json_range_visit(inference->source->files, &ranges[i], see_late_line, inference));
     return DK_OK;
 }
 
@@ -365,7 +394,10 @@ static dk_status correct_columns(struct inference *inference, const dk_json_opti
                                    : error_set(err, status, "read_json was cancelled");
     if (!check.has_failed)
         return DK_OK;
-    return make_columns(source, &inference->columns, inference->nlines, options, err);
+    const struct json_column *sampled = source->columns; /* they stay in the arena */
+    DK_TRY(make_columns(source, &inference->columns, inference->nlines, options, err));
+    warn_of_late_strings(inference, sampled);
+    return DK_OK;
 }
 
 dk_status json_infer(struct json_source *source, const dk_json_options *options, dk_error *err)

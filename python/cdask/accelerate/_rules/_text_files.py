@@ -10,6 +10,7 @@ import pandas as pd
 from dask.dataframe.io import csv, json
 
 from ... import dataframe as dd
+from ..._computing._origins import origin_of
 from ..._support._pandas_versions import STR
 from .._declined import need
 from .._dtypes import cannot_be_missing, check_source, dtypes_of, has_unknown_categories, is_supported
@@ -135,6 +136,7 @@ def read_json(translator: Translator, node: Any) -> Native:
     check_source(meta.loc[:, meta.dtypes != "object"])
     urls, storage = located(first.fs, [calls[i].args[0].path for i in node._partitions])
     lazy = dd.read_json(urls, lines=True, compression=first.compression, **storage)
+    need(origin_of(lazy) is None, "strings among numbers")
     need(lazy.npartitions == len(urls) and list(lazy.columns) == node.columns, "cdask would give other columns")
     check_cells(translator, selected(lazy, meta))
     for label, dtype in meta.dtypes.items():

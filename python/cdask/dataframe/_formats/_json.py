@@ -14,11 +14,15 @@ from pandas.io.common import get_handle
 
 from ... import _abi, _context
 from ..._binding._ignored import warn_of_unused
-from ..._binding._warnings import advise
+from ..._binding._warnings import Told, advise, tell_of_data
+from ..._computing._replay import recorded
 from ..._conversion import _logical
+from ..._native_misfits import NativeMisfit, has_failed
+from ..._support._pandas_versions import is_str
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame
 from .._functions._dispatch import dispatch
+from .._functions._guesses import Correction
 from .._functions._meta import as_meta
 from ._by_files import from_parts, lines_between, nbytes, read_files, with_path
 from ._csv import column_types
@@ -38,6 +42,7 @@ ACCEPTED: dict[str, tuple[Any, ...]] = {
     "path_converter": (None,), "convert_dates": (True,), "keep_default_dates": (True,), "convert_axes": (None, True),
     "precise_float": (False, True), "date_unit": (None,), "typ": ("frame",)}
 OF_PANDAS = set(inspect.signature(pd.read_json).parameters) - {"path_or_buf", "chunksize"}
+LEAST_CHECKED_SAMPLE = 2**20  # with a smaller one, the library checks no further lines
 
 
 def refuse_other_format(path: str) -> None:
@@ -142,6 +147,35 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
                       column=column, converter=converter, options=options, wide_times=wide_times)
 
 
+class LateStrings(NativeMisfit, pd.errors.ParserError):
+    mark = "dk_parse_error"
+
+
+@recorded
+def numbers_or_strings(numbers: DataFrame | None, strings: DataFrame, warnings: list[str]) -> DataFrame:
+    if numbers is not None and not has_failed("read_json", LateStrings, Correction(None)):
+        return numbers
+    for text in warnings:
+        tell_of_data(text)
+    return strings
+
+
+def with_sampled_numbers(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: Any) -> DataFrame:
+    """read_natively(), whose numbers become strings only when a computation meets a string. A filter may drop those rows."""
+    warnings: list[str] = []
+    with Told(lambda text, *_, **__: warnings.append(text)):
+        rows = read_natively(paths, options, dtype, meta)
+    if not warnings:
+        return rows
+    unchecked = type(options).from_buffer_copy(options)
+    unchecked.sample = LEAST_CHECKED_SAMPLE - 1
+    sampled = read_natively(paths, unchecked, dtype, meta).dtypes
+    numbers = {name: of for name, of in sampled.items() if of.kind in "biuf" and is_str(rows[name].dtype)}
+    with Told(lambda *_, **__: None):
+        narrow = read_natively(paths, options, {**numbers, **(dtype or {})}, meta) if numbers else None
+    return numbers_or_strings(narrow, rows, warnings)
+
+
 def read_natively(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: Any) -> DataFrame:
     if meta is not None:
         meta = as_meta(meta)
@@ -236,7 +270,7 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
                                        compression=compression_name(compression), date_type=kind_of_dates(wide_times),
                                        nested=bool(nested))
         try:
-            return read_natively(url_path, options, None if dtype is True else dtype, meta)
+            return with_sampled_numbers(url_path, options, None if dtype is True else dtype, meta)
         except ValueError as problem:
             if nested or wide_times or not str(problem).startswith("dtype: JSON is read as"):
                 raise

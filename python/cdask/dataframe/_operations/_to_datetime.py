@@ -8,7 +8,7 @@ import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
 from ..._conversion import _carried, _logical
-from ..._overflows import has_overflowed
+from ..._native_misfits import Overflow, has_failed
 from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings
 from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._guesses import Correction
@@ -51,7 +51,7 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
         arg = known.to_frame("")._assigned(arg)[list(arg)]
     is_wide = kwargs.pop("wide_times", False)
     if not is_wide and not IS_PANDAS_2 and kwargs.get("errors") == "coerce" and isinstance(arg, (FrameBase, SeriesBase)):
-        is_wide = has_overflowed("wide times", Correction(FAR_DAY))  # to pandas 3, a mistyped year such as 0220 is valid
+        is_wide = has_failed("wide times", Overflow, Correction(FAR_DAY))  # to pandas 3, a mistyped year such as 0220 is valid
     if isinstance(arg, FrameBase):
         far = far_example(kwargs.pop("meta", FAR_DAY if is_wide else None), None)
         example = pd.Series(dtype=f"datetime64[{TIME_UNIT}]") if far is None else far
