@@ -228,3 +228,9 @@ def test_columns_are_in_the_order_of_the_partitions_whichever_ends_first(options
 
         made = dd.from_pandas(DATA.id, 3).map_partitions(in_turn, **options).compute(scheduler="threads", num_workers=3)
         pd.testing.assert_frame_equal(made, pd.concat(results), check_dtype=False, check_index_type=False)
+
+
+def test_a_pruned_function_before_an_unused_transform_keeps_the_other_columns():
+    rows = with_column(Function(str))
+    rows = rows.assign(total=rows.groupby(["key", "day"]).id.transform("sum"))
+    assert rows.id.min().compute() == IDS[0] and rows.id.compute().tolist() == IDS

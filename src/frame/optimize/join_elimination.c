@@ -79,7 +79,9 @@ void rule_unused_join(struct dag *dag)
 {
     for (size_t i = 0; i < dag->nodes.count; i++) {
         struct dag_node *node = dag_node_at(dag, i);
-        if (operator_kind_of(node->rows) != OPERATOR_JOIN || node->rows->is_beside)
+        /* A rewritten join is beside no rows, but still has the columns that were carried to it. */
+        if (operator_kind_of(node->rows) != OPERATOR_JOIN || node->rows->is_beside ||
+            node->carried.count)
             continue;
         struct join join = join_of(node->rows->regroup);
         bool has_index = !(node->required & REQUIRES_INDEX) || join.labels == LABELS_NUMBERS ||
