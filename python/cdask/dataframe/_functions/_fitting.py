@@ -88,10 +88,10 @@ def fitted(column: pd.Series, wanted: Any) -> pd.Series:
         column = column.astype(object).infer_objects()
     if not is_numeric(wanted):
         return column
-    typed = column.convert_dtypes(convert_string=False) if column.dtype == object else column
+    typed = column.convert_dtypes() if column.dtype == object else column
     if are_convertible(typed.dtype, wanted):
         return cast_numbers(typed, numpy_dtype(wanted))
-    return column if typed.dtype.kind == "b" else typed  # nullable bools would compare unlike the function's objects
+    return column if typed.dtype.kind in "bO" else typed  # nullable bools and strings would compare unlike the function's objects
 
 
 def cast_numbers(column: pd.Series, wanted: np.dtype) -> pd.Series:

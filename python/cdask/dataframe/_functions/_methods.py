@@ -33,6 +33,11 @@ def build_hash_table(index: pd.Index) -> None:
             index.get_indexer(index[:1].repeat(2))
 
 
+def with_none(made: Any) -> Any:
+    """The result of an accessor's method. Its missing objects are None, as those of the native methods are."""
+    return made.where(made.notna(), None) if isinstance(made, pd.Series) and made.dtype == object and made.hasnans else made
+
+
 class Method:
     """A method of pandas objects, perhaps of one of their accessors, as a function that can be pickled."""
 
@@ -48,4 +53,5 @@ class Method:
             if isinstance(argument, (pd.Series, pd.DataFrame)) and not argument.index.is_(getattr(thing, "index", None)):
                 build_hash_table(argument.index)
         thing = getattr(thing, self.accessor) if self.accessor else thing
-        return getattr(thing, self.__name__)(*args, **kwargs)
+        made = getattr(thing, self.__name__)(*args, **kwargs)
+        return with_none(made) if self.accessor else made

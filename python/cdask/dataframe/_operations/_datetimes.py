@@ -10,6 +10,7 @@ from .._calls._arguments import operand
 from .._calls._native import made_of
 from .._expression._kinds import SeriesBase, new_collection
 from .._functions._dispatch import dispatch, on_partitions
+from .._functions._methods import with_none
 from .._functions._rowwise import rowwise
 from .._types._arrow_backed import arrow_times, with_marks_of
 from ._bins import rule_of
@@ -267,7 +268,7 @@ class Objects:
     def __call__(self, column):
         found = getattr(column.dt, self.__name__)
         objects = np.asarray(found() if callable(found) else found)  # to_pydatetime() of pandas 3.0 has lost the index
-        return pd.Series(objects, column.index, dtype=object, name=column.name)
+        return with_none(pd.Series(objects, column.index, dtype=object, name=column.name))
 
 
 def on_first_day(column: pd.Series) -> pd.Series:

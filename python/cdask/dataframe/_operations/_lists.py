@@ -21,7 +21,7 @@ from .._functions._dispatch import dispatch, on_partitions
 from .._functions._gather import with_all_rows
 from .._functions._mapped import with_divisions_of
 from .._functions._meta import is_partitionwise
-from .._functions._methods import Method
+from .._functions._methods import Method, with_none
 from .._functions._rowwise import rowwise
 from .._functions._translated_objects import str_method
 from ._accessor_calls import native_call
@@ -145,7 +145,7 @@ class Taken:
             made = self(pd.concat([column, column.iloc[:1].map(str).astype(object)]), *args, **kwargs)
             return made.iloc[:-1] if len(made) > len(column) else made
         found = getattr(getattr(column, self.accessor), self.__name__)
-        return found(*args, **kwargs) if callable(found) else found
+        return with_none(found(*args, **kwargs) if callable(found) else found)
 
 
 @recorded
