@@ -55,7 +55,7 @@ def test_duckdb_computes_once_and_stops_at_a_limit():
     with duckdb.connect(config={"autoinstall_known_extensions": False, "threads": 2}) as database:
         database.register("rows", counted(made))
         assert database.sql("SELECT sum(x) FROM rows").fetchall() == [(NPARTITIONS * (NPARTITIONS - 1),)]
-        assert sorted(made) == list(range(1, NPARTITIONS))
+        assert sorted(made) == list(range(NPARTITIONS))
         made.clear()
         assert database.sql("SELECT x FROM rows LIMIT 3").fetchall() == [(0,), (0,), (1,)]
         assert len(made) < NPARTITIONS / 4
@@ -65,7 +65,7 @@ def test_what_all_partitions_need_is_computed_once():
     made = []
     rows = counted(made)
     assert read(rows.assign(x=rows.x - rows.x.max()))["x"].to_pylist()[::2] == list(range(1 - NPARTITIONS, 1))
-    assert sorted(made) == list(range(1, NPARTITIONS))
+    assert sorted(made) == list(range(NPARTITIONS))
 
 
 def test_memory_is_bounded():

@@ -69,7 +69,8 @@ def test_file_of_slow_tests_has_one_in_the_sample(tmp_path):
 def test_main_and_rest_share_only_the_build_and_the_divided_files():
     main, rest = check.main_steps(), check.rest_steps()
     assert set(check.names_of(main)) & set(check.names_of(rest)) == {"build release", *python_tests.FOLDERS}
-    found = sorted(path for folder in ("tests", "python/tests") for path in (ROOT / folder).rglob("test_*.py"))
+    found = sorted(path for folder in ("tests", "python/tests") for path in (ROOT / folder).rglob("test_*.py")
+                   if path.parent != ROOT / "tests/upgrade")  # which needs the second build of `make compat`
     for steps in main, rest:
         assert sorted(path for name in python_tests.FOLDERS for part in steps.waiting[name] for path in part.args[0]) == found
 

@@ -7,6 +7,7 @@ import dask
 import dask.array as da
 import dask.bag
 import pandas as pd
+import pytest
 
 import cdask
 import cdask.dataframe as dd
@@ -45,10 +46,11 @@ def test_dask_computes_cdasks_objects():
 def test_dask_persists_cdasks_objects():
     calls = []
     frame = rows(1, 2).map_partitions(lambda part: calls.append(1) or part, meta={"a": "int64"})
-    kept, number = dask.persist(frame, cdask.delayed(lambda: calls.append(1) or 5)())
-    assert len(calls) == 3
+    with pytest.warns(UserWarning, match="will get them again"):  # the first partition shows the index
+        kept, number = dask.persist(frame, cdask.delayed(lambda: calls.append(1) or 5)())
+    assert len(calls) == 4
     assert (type(kept), kept.npartitions, kept.a.sum().compute(), number.compute()) == (dd.DataFrame, 2, 3, 5)
-    assert len(calls) == 3
+    assert len(calls) == 4
 
 
 def test_graphs_can_be_unpickled_without_cdask():

@@ -37,7 +37,7 @@ def test_numbers_become_objects_of_their_own_class(scheduler):
     lazy = dd.from_pandas(df, npartitions=2)
     found = lazy.assign(one=1, most=lazy.n.max(), none=np.nan).astype(object).compute(scheduler=scheduler)
     df = df.assign(one=1, most=df.n.max(), none=np.nan)
-    assert_same(found.map(repr), df.astype(object).where(df.notna(), None).map(repr))
+    assert_same(found.map(repr), df.astype(object).map(repr))
 
 
 @pytest.mark.parametrize("dtype", [object, "Int64"])
