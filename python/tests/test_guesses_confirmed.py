@@ -87,6 +87,14 @@ def test_bools_with_none_that_meta_calls_integers_compare_as_in_pandas():
     assert (with_column(Function(lambda number: number % 2 == 0 or None), "int64").w != 1).sum().compute() == 6
 
 
+@pytest.mark.parametrize("first", [1, 1.5])
+@pytest.mark.parametrize("other", ["int8", "int64"])
+def test_numbers_with_none_among_objects_compare_as_in_pandas(first, other):
+    objects = pd.Series([first, None, 2], dtype=object)
+    rows = dd.from_pandas(DATA[["key"]][:3], 1).map_partitions(lambda part: part.assign(w=objects), meta={"key": other, "w": int})
+    assert rows[rows.w != 2].key.compute().tolist() == [7, 8]
+
+
 def test_a_confirmation_repeats_no_call_and_serves_one_computation():
     first, second = Function(int), Function(str)
     rows = with_column(first, "int64")
@@ -234,3 +242,10 @@ def test_a_pruned_function_before_an_unused_transform_keeps_the_other_columns():
     rows = with_column(Function(str))
     rows = rows.assign(total=rows.groupby(["key", "day"]).id.transform("sum"))
     assert rows.id.min().compute() == IDS[0] and rows.id.compute().tolist() == IDS
+
+
+@pytest.mark.parametrize("fill", [lambda w: w.fillna(w.max()), lambda w: w.fillna(w.max() + 1),
+                                  lambda w: w.where(w > 105, w.min())])
+def test_a_function_follows_a_fill_with_a_lazy_scalar(fill):
+    filled = fill(with_column(Function(int), "int64").w).map_partitions(lambda part: part, meta=("w", "int64"))
+    assert filled.compute().tolist() == fill(DATA.id).tolist()

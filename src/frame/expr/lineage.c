@@ -320,12 +320,21 @@ static dk_frame columns_with_none(dk_frame x)
     return made;
 }
 
+/* Such an operand has one value, and not one for each of its rows. */
+static bool is_scalar_operand(const struct col *column)
+{
+    while (column->kind == COL_CALL && column->ninputs == 1)
+        column = column->inputs[0];
+    return column->kind == COL_SCALAR;
+}
+
 static dk_frame nulls_of_witness(dk_frame series, enum reach reach, int64_t number)
 {
     struct search search = search_from(series.expression->columns[0]);
     for (int32_t i = 0; i < search.nwitnesses; i++) {
         const struct col *column = search.witnesses[i].column;
-        if (search.witnesses[i].reach != reach || column->rows->is_reduced || number--)
+        if (search.witnesses[i].reach != reach || column->rows->is_reduced ||
+            is_scalar_operand(column) || number--)
             continue;
         dk_frame witness = frame_series(series.dk, column->rows, NULL, column);
         return call_function("isna", &witness, 1);

@@ -90,7 +90,9 @@ def fitted(column: pd.Series, wanted: Any) -> pd.Series:
         return column
     typed = column.convert_dtypes() if column.dtype == object else column
     if are_convertible(typed.dtype, wanted):
-        return cast_numbers(typed, numpy_dtype(wanted))
+        made = cast_numbers(typed, numpy_dtype(wanted))
+        has_new_mask = typed is not column and isinstance(wanted, np.dtype) and made.dtype.kind == "f"
+        return made.astype(numpy_dtype(made.dtype)) if has_new_mask else made
     return column if typed.dtype.kind in "bO" else typed  # nullable bools and strings would compare unlike the function's objects
 
 

@@ -293,7 +293,10 @@ def as_declared(real: pd.Series, declared: pd.Series) -> pd.Series:
     if real.isna().all():
         return real.astype(object) if is_unknown(declared) else nullable(real, dtype)
     if isinstance(dtype, pd.CategoricalDtype) or is_numeric(dtype) and real.dtype == object:
-        return fitted(real, dtype)
+        made = fitted(real, dtype)
+        if isinstance(dtype, np.dtype) and made.dtype.kind in "iu":  # with a nullable type, `!=` would drop the rows of None
+            return made.fillna(0).astype(numpy_dtype(made.dtype))
+        return made
     if not are_convertible(real.dtype, dtype):
         return real
     wider = np.result_type(numpy_dtype(dtype), numpy_dtype(real.dtype))
