@@ -13,8 +13,8 @@ export class Errors {
 
   update() {
     const errors = this.model.extras?.errors;
-    if (!errors) return;
-    const text = JSON.stringify([errors, errors.map(([, , worker]) => this.model.workerName(worker)), this.model.about?.isLocal]);
+    if (!errors || !this.model.about) return; // they come by two connections, in any order
+    const text = JSON.stringify([errors, errors.map(([, , worker]) => this.model.workerName(worker)), this.model.about.isLocal]);
     if (text === this.text) return;
     this.text = text;
     this.parent.replaceChildren();
@@ -24,7 +24,7 @@ export class Errors {
     }
     const table = add(this.parent, "table");
     const head = add(table.createTHead(), "tr");
-    for (const title of ["When", "Task", ...(this.model.about?.isLocal ? [] : ["Worker"]), "Exception"]) add(head, "th", "", title);
+    for (const title of ["When", "Task", ...(this.model.about.isLocal ? [] : ["Worker"]), "Exception"]) add(head, "th", "", title);
     const body = add(table, "tbody");
     for (const error of errors) this.#addRow(body.insertRow(), error);
   }
@@ -32,7 +32,7 @@ export class Errors {
   #addRow(row, [at, key, worker, exception, traceback]) {
     add(row, "td", "time", clock(at, 1));
     const named = add(row, "td", "named");
-    if (this.model.about?.isLocal) named.textContent = key; // a process has no pages of its tasks
+    if (this.model.about.isLocal) named.textContent = key; // a process has no pages of its tasks
     else {
       addLink(named, key, taskPage(key));
       const ran = add(row, "td");

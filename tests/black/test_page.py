@@ -442,6 +442,23 @@ def test_a_report_that_lacks_tasks(cluster, browser, tmp_path):
     browser.until("return document.querySelector('.summary dl')?.textContent.includes('Missingthe first tasks, up to ')")
 
 
+def test_exceptions_wait_until_the_page_knows_whether_it_shows_a_cluster(browser):
+    with cdask.dashboard(":0") as page:
+        browser.open(page.link)
+        counts = browser.run("""
+            const main = document.querySelector('script[type=module]').src;
+            return import(new URL('errors.js', main)).then(({ Errors }) => {
+              const model = { extras: { errors: [[0, 'load', null, 'ValueError()', '']] }, workerName: String };
+              const pane = new Errors(document.createElement('div'), model);
+              return [null, { isLocal: true }].map((about) => {
+                model.about = about;
+                pane.update();
+                return ['tbody tr', 'a'].map((name) => pane.parent.querySelectorAll(name).length);
+              });
+            });""")
+    assert counts == [[0, 0], [1, 0]]
+
+
 def test_without_a_cluster(browser):
     """A process shows what its own threads do; pages that need a cluster are not offered."""
     with cdask.dashboard(":0") as page:
