@@ -81,16 +81,22 @@ def as_lazy(thing):
     return lazy_of_future(thing) if is_dask_future(thing) else argument_of(thing)
 
 
-def make(function, args, kwargs=None, name=None, nout=None, traverse=True, site=None):
+def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
     """Makes the Delayed of one call."""
-    lazies, asked, given = [], annotations_of_call(), (args, kwargs)
+    lazies = []
     if traverse:
         args, kwargs = collect(tuple(args), lazies), kwargs and collect(kwargs, lazies)
     else:
         args = tuple(_slot(arg, lazies) for arg in args)
         kwargs = {key: _slot(arg, lazies) for key, arg in (kwargs or {}).items()}
     if lazies and _replay.needs_record(lazies):
-        return _replay.recorded(make)(function, *given, name, nout, traverse, None if _is_pure(function) else os.urandom(8))
+        site = None if _is_pure(function) else os.urandom(8)
+        return _replay.recorded(functools.partial(_call_of, function, args, kwargs, name, nout, annotations_of_call(), site))(lazies)
+    return _call_of(function, args, kwargs, name, nout, annotations_of_call(), None, lazies)
+
+
+def _call_of(function, args, kwargs, name, nout, asked, site, lazies):
+    """The arguments have slots for `lazies`, so a record needs only these, whatever containers they came in."""
     handle = _context.current()
     if lazies:
         lazies = [one if type(one) is Delayed else as_lazy(one) for one in lazies]

@@ -132,13 +132,19 @@ def deferred_integers(folder):
     return logged_chain("to_numeric", folder / "calls")[0]
 
 
-@pytest.mark.parametrize("later", [
-    lambda s: dd.from_dask_array(s.values), lambda s: cdask.delayed(lambda deep: deep[0][0][0][0][0][0])([[[[[[s]]]]]])])
 @pytest.mark.parametrize("name", ["explode", "to_numeric"])
-def test_a_call_that_cannot_be_replayed_gets_the_real_type(tmp_path, name, later):
+def test_a_delayed_call_finds_a_deferred_step_at_any_depth(tmp_path, name):
+    made, expected = logged_chain(name, tmp_path / "calls")
+    found = cdask.delayed(lambda deep: deep[0][0][0][0][0][0])([[[[[[made]]]]]]).compute()
+    assert (found.dtype, found.tolist()) == ("int64", expected.tolist())
+    assert real_rows_in(tmp_path / "calls") == DATA.tolist()
+
+
+@pytest.mark.parametrize("name", ["explode", "to_numeric"])
+def test_a_call_that_cannot_be_replayed_gets_the_real_type(tmp_path, name):
     made, expected = logged_chain(name, tmp_path / "calls")
     with pytest.warns(UserWarning, match="will get them again"):
-        found = later(made).compute()
+        found = dd.from_dask_array(made.values).compute()
     assert (found.dtype, found.tolist()) == ("int64", expected.tolist())
 
 

@@ -64,8 +64,7 @@ def unknown_categories(note, name):
 def test_a_deferred_step_is_not_lost_in_a_container(note):
     found, expected = (one.cat.set_categories([7, 8]) for one in (unknown_categories(note, "key"), DATA.key.astype("category")))
     joined = [dd.concat(each for each in [found]), dd.concat({0: found}.values())]
-    with pytest.warns(UserWarning, match="will get them again"):
-        taken = cdask.delayed(lambda given: given["a"])(collections.OrderedDict(a=found))
+    taken = cdask.delayed(lambda given: given["a"])(collections.OrderedDict(a=found))
     for one in (*joined, taken):
         pd.testing.assert_series_equal(one.compute(), expected)
 

@@ -1,4 +1,6 @@
 """No result rests on a guessed type that the function has not confirmed, and no look at a lazy object changes a result."""
+import collections
+import dataclasses
 import gc
 import itertools
 import threading
@@ -48,8 +50,7 @@ COUNTS = {"len": lambda rows, _: len(rows), "groups": lambda rows, _: rows.group
           "partitions": lambda rows, _: sum(map(len, rows.partitions)), "set_index": lambda rows, _: len(rows.set_index("id")),
           "delayed": lambda rows, _: sum(map(len, cdask.compute(*rows.to_delayed()))),
           "generator": lambda rows, _: len(dd.concat(one[["id"]] for one in [rows])),
-          "processes": lambda rows, _: len(rows.compute(scheduler="processes")),
-          "dask": lambda rows, _: len(rows.to_dask().compute(scheduler="sync"))}
+          "processes": lambda rows, _: len(rows.compute(scheduler="processes"))}
 
 
 def late_list(number):
@@ -65,12 +66,78 @@ def test_explode_has_all_rows_although_its_column_is_not_used(count, tmp_path):
         assert COUNTS[count](with_column(function, dtype).explode("w")[["id", "key"]], tmp_path) == expected, dtype
 
 
+@pytest.mark.parametrize("count", COUNTS)
+def test_a_new_method_is_safe_without_being_listed(count, monkeypatch, tmp_path):
+    def halve_if_strings(self):
+        return self if self.w.dtype.kind == "i" else self[self.id % 2 == 0]
+
+    monkeypatch.setattr(dd.DataFrame, "new", _recording.recorded_method("new", halve_if_strings), raising=False)
+    assert COUNTS[count](with_column(Function(int)).new()[["id", "key"]], tmp_path) == len(DATA)
+
+
+def test_dask_gets_all_rows_and_columns():
+    assert len(with_column(Function(lambda number: [number] * 2)).explode("w").id.to_dask()) == 24
+    assert list(with_column(Function(int)).select_dtypes("number").to_dask().compute()) == ["id", "key", "w"]
+
+
+@dataclasses.dataclass
+class Job:
+    rows: object
+
+
+Pair = collections.namedtuple("Pair", ["rows", "other"])
+CONTAINERS = {"ordered": (lambda rows: collections.OrderedDict(a=rows), lambda given: given["a"]),
+              "dataclass": (Job, lambda given: given.rows), "named tuple": (lambda rows: Pair(rows, 1), lambda given: given.rows),
+              "beside an iterator": (lambda rows: [rows, iter([])], lambda given: given[0])}
+
+
+@pytest.mark.always
+@pytest.mark.parametrize("container", CONTAINERS)
+def test_a_delayed_call_gets_all_rows_and_columns_in_any_container(container):
+    pack, unpack = CONTAINERS[container]
+    for rows, shape in [(with_column(Function(late_list)).explode("w")[["id"]], (14, 1)),
+                        (with_column(Function(int)).select_dtypes("number"), (12, 3))]:
+        assert cdask.delayed(lambda given: unpack(given).shape)(pack(rows)).compute() == shape
+
+
+@pytest.mark.always
+def test_explode_follows_a_function_that_begins_to_return_lists():
+    ids = with_column(function := Function(str)).explode("w").id
+    last, of_dask = ids.partitions[-1], ids.to_dask()
+    assert (len(last), len(of_dask)) == (4, 12)
+    function.function = late_list
+    with pytest.raises(TypeError, match="meta="):  # Dask's computation cannot restart
+        len(of_dask)
+    assert len(last) == 6
+
+
+def test_a_loop_over_exploded_partitions_calls_the_function_once_for_each_row():
+    parts = with_column(function := Function(str)).explode("w").id.partitions
+    assert [number for part in parts for number in part.compute()] == function.ids == IDS
+
+
+@pytest.mark.parametrize(("function", "dtype"), [(str, "object"), (int, "int64")])
+def test_exploded_values_that_are_no_lists_stay_beside_their_rows(function, dtype):
+    data = DATA.set_axis([1, 0, 0] * 4)
+    rows = dd.from_pandas(data, 3, sort=False)
+    rows["w"] = rows.id.apply(Function(function), meta=("w", dtype))
+    made = rows.assign(v=rows.w.explode(), u=rows.explode("w").id + rows.id)[rows.w.explode().notna()].compute()
+    assert made.v.tolist() == list(map(function, IDS)) and made.u.tolist() == (DATA.id * 2).tolist()
+
+
+def test_a_join_keeps_its_key_when_an_earlier_guess_is_corrected():
+    rows = with_column(Function(lambda number: [number]))
+    rows["key"] = rows.key.apply(Function(int), meta=("key", object))
+    assert len(rows.merge(DATA, on=["id", "key"]).compute()) == len(DATA)
+
+
 def test_a_cluster_confirms_guesses_too():
     with Client(processes=False, n_workers=1, dashboard_address=None) as client:
         for count in (len, lambda ids: len(ids.persist()), lambda ids: len(client.compute(ids).result())):
             assert count(with_column(Function(late_list)).explode("w").id) == 14
             rows = with_column(Function(lambda number: number / 2), "int64")  # whose correction makes the later guess anew
             assert count(rows.assign(v=rows.id.apply(Function(late_list), meta=("v", object))).explode("v").w) == 14
+            assert count(with_column(Function(int)).select_dtypes("number").melt()) == 36
 
 
 def test_a_restart_on_a_cluster_keeps_no_persisted_result_alive():
@@ -98,10 +165,10 @@ def test_numbers_with_none_among_objects_compare_as_in_pandas(first, other):
 def test_a_confirmation_repeats_no_call_and_serves_one_computation():
     first, second = Function(int), Function(str)
     rows = with_column(first, "int64")
-    made = rows.assign(v=rows.w.apply(second, meta=("v", object))).explode("v").loc[0:].w
-    assert made.compute().tolist() == sorted(first.ids) == sorted(second.ids) == IDS
-    second.function = late_list
-    assert len(made) == 14
+    made = rows.assign(v=rows.w.apply(second, meta=("v", object))).select_dtypes("number").loc[0:]
+    assert made.compute().w.tolist() == sorted(first.ids) == sorted(second.ids) == IDS
+    second.function = int
+    assert "v" in made.compute()
 
 
 def test_head_confirms_only_its_partition():
@@ -110,13 +177,13 @@ def test_head_confirms_only_its_partition():
 
 
 def test_a_loop_over_partitions_confirms_a_guess_once():
-    parts = with_column(function := Function(str)).explode("w").id.to_delayed()
+    parts = with_column(function := Function(str)).select_dtypes("number").id.to_delayed()
     assert [number for part in parts for number in part.compute()] == sorted(function.ids) == IDS
 
 
 def test_a_step_that_confirms_a_guess_while_it_is_built_warns():
     with pytest.warns(UserWarning, match="will get them again"):
-        with_column(Function(str)).explode("w").set_index("id")
+        with_column(Function(str)).select_dtypes("number").set_index("id")
 
 
 def test_each_computation_reads_categories_anew():
@@ -137,14 +204,6 @@ def test_a_lazy_append_of_a_lazy_operand_stays_the_same_append(write, tmp_path):
             cdask.persist(append)
         sizes.append(sum(one.stat().st_size for one in path.glob("[!._]*")))
     assert sizes[0] == sizes[1] > 0
-
-
-def test_a_new_method_is_safe_without_being_listed(monkeypatch):
-    def halve_if_strings(self):
-        return self if self.w.dtype.kind == "i" else self[self.id % 2 == 0]
-
-    monkeypatch.setattr(dd.DataFrame, "new", _recording.recorded_method("new", halve_if_strings), raising=False)
-    assert len(with_column(Function(int)).new()) == len(DATA)
 
 
 USES = {"dropna": lambda df: df.dropna().id, "query": lambda df: df.query("w == 2").id, "equal": lambda df: df[df.w == 2].id,

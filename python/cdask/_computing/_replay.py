@@ -45,7 +45,7 @@ from ._settling import (
     awaited_guesses,
     confirm,
     defers_reading,
-    defers_value,
+    defers_operand,
     end_deferrals,
     end_look,
     may_repeat_effects,
@@ -83,7 +83,7 @@ from ._steps import (
 )
 
 __all__ = ["HELPERS", "HOLDERS", "PLAIN", "Guess", "Misfit", "Probe", "Step", "awaited_guesses", "commits", "defers_reading",
-           "defers_value", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
+           "defers_operand", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
            "is_replaying", "journal", "may_repeat_effects", "needs_record", "new_guess", "new_site",
            "note", "notes_behind", "observers", "origin_of", "outside_calls", "pin_arguments", "prepare", "reads_early",
            "recorded", "require_real_types", "resumed", "scheduler_of_replay", "snapshot", "state_of", "steps_up_to",
@@ -161,7 +161,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
             if unsettled and step:
                 _running.call, step.is_settled = step, True
                 settle(unsettled, scheduler)
-                unsettled, has_settled = (), True
+                unsettled, has_settled = (), has_settled or set(unsettled).issuperset(steps_before(step))
             if Guess.corrections:
                 receiver = args[0] if args else None
                 args, kwargs = changed((args, kwargs), refreshed, -1)

@@ -720,7 +720,7 @@ class DataFrame(FrameFamilies, Joining, Columns, FrameAxes, Reshaping, FrameProp
             if is_dask_array(value):
                 value = column_of(made, value)
             if type(value) is DelayedTable:  # a Series or a Scalar in Dask, as df.sum().sum() is
-                value = 1.0 if _replay.defers_value(value) else value.compute()  # its value decides the type of the column
+                value = 1.0 if _replay.defers_operand(value) else value.compute()  # its value decides the type of the column
             value = own_rows(called_with(made, value, f"column {name!r}") if callable(value) else value)
             if isinstance(value, DataFrame):
                 if are_labels and (names := _axes.names_below(made, name)) and made[name].ndim == 2:

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
-from .._computing._replay import defers_value
+from .._computing._replay import defers_operand
 from .._conversion import _labels
 from .._conversion._pandas_schema import restoring
 from ._calls._same_rows import is_beside, side_by_side
@@ -267,7 +267,7 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
         """
         if level is not None:
             return self.get_level_values(level).to_series().isin(values).values
-        tuples = [] if defers_value(values) else list(iter(values))
+        tuples = [] if defers_operand(values) else list(iter(values))
         return rowwise(is_among, levels_of(self)[0], tuples, meta=pd.Series([True])).values
 
     def duplicated(self, keep: str | bool = "first") -> Any:

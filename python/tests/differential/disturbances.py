@@ -62,7 +62,9 @@ class Chain(chains.Chain):
 
 def declared_type(chain: Chain, dtype: Any, meta: str) -> str:
     if meta == "wrong" and dtype.kind in OTHER_NUMBERS and chain.random.random() < 0.8:
-        return chain.one(OTHER_NUMBERS[dtype.kind])
+        other = chain.one(OTHER_NUMBERS[dtype.kind])
+        # `meta` converts integers to floats, as documented. Narrow ones would then no longer wrap around.
+        return "int8" if dtype.kind == "i" and dtype.itemsize < 8 else other
     if meta == "wrong":
         chain.has_unlike_meta = True
         return chain.one(UNLIKE_TYPES.get(dtype.kind, ["int64", "float64"]))

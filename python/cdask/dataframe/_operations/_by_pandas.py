@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._computing._replay import PLAIN, defers_value
+from ..._computing._replay import PLAIN, defers_operand
 from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, IS_PANDAS_2
 from ...delayed import Delayed
 from .._calls._gaps import ARROW_INTEGERS, as_numbers, has_gaps, typed_like
@@ -143,7 +143,7 @@ def computed(values: Any) -> Any:
     """The result of a delayed object, whose type nothing else tells, or of a MultiIndex, which is no column."""
     if not isinstance(values, (Delayed, MultiIndexBase)):
         return values
-    return [] if defers_value(values) else values.compute()
+    return [] if defers_operand(values) else values.compute()
 
 
 def rounds_integers(decimals: Any = 0, *args: Any, **kwargs: Any) -> bool:

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._computing._replay import defers_value
+from ..._computing._replay import defers_operand
 from ..._conversion import _carried, _labels
 from ..._conversion._dtypes import has_mixed_categories, kind_of
 from ..._conversion._retyping import cast
@@ -300,7 +300,7 @@ def or_by_pandas(operation, method):
         if type(other) is DelayedTable:  # a Series or a Scalar in Dask, as df.sum().sum() is
             if self._is_reduced and not args and not kwargs:
                 return DelayedTable(delayed(operation)(self, other))
-            other = 1.0 if defers_value(other) else other.compute()  # its value decides the type of the result
+            other = 1.0 if defers_operand(other) else other.compute()  # its value decides the type of the result
         if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         if isinstance(self, RowBase) and aligns_duplicates(other, self):

@@ -17,6 +17,7 @@ from .._functions._mapped import with_divisions_of
 from .._functions._rowwise import rowwise
 from .._support._typed import with_columns
 from ._melt import melted
+from ._lists import checked_rows
 from ._nested_columns import exploded_rows, is_exploded_natively
 from ._pivot import pivot, pivot_table, values_of
 
@@ -279,7 +280,7 @@ class Reshaping(Collection):
             return rows.explode(column).reset_index(drop=True)
         names = _labels.listed(column, self)
         if not any(_carried.is_objects(rows[name].dtype) for name in names):
-            return self
+            return checked_rows(rows, rows[list(dict.fromkeys(names))])
         if len(set(names)) == len(names) and all(is_exploded_natively(rows[name]) for name in names):
             return with_divisions_of(rows, exploded_rows(rows, names))
         example = rows._example().explode(names)
