@@ -208,10 +208,15 @@ def main() -> int:
         print(f"TURN={arguments.turn}: the functions in tests/sweeps.txt run a quarter of their cases", flush=True)
     start = time.monotonic()
     prepare_process()
-    outcome = Run(steps, arguments.strict).perform()
+    checks = Run(steps, arguments.strict)
+    outcome = checks.perform()
     interpreters.end_parent()
     for (file, reason), times in Counter((test.partition("::")[0], reason) for test, reason in outcome.skipped).most_common():
         print(f"{times:6} skipped: {file}: {reason}")
+    for name, count in checks.left_out().items():
+        print(f"{count:6} left out: {name}")
+    if arguments.turn is not None:
+        print("Each environment of the wheel also left out half of the test files.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{outcome.passed} passed, {outcome.failed} failed")
     return int(outcome.failed > 0)

@@ -48,6 +48,14 @@ def test_four_turns_run_every_case_and_each_runs_every_function(tmp_path):
     assert len(set().union(*turns)) == 20
 
 
+@pytest.mark.parametrize(("options", "counts"), [("--part=main", (1, 7)), ("--part=rest", (7, 0)), ("--turn=1", (2, 6))])
+def test_cases_that_are_left_out_are_counted(tmp_path, options, counts):
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\n")
+    outcome = perform(results(tmp_path, "@pytest.mark.parametrize('x', range(8))\ndef test_long(x): pass", options)[0], True)
+    assert (outcome.passed, outcome.left_out) == counts
+
+
 def test_environments_of_the_wheel_swap_their_files_each_turn():
     def files(name, turn):
         return sorted(path for part in check.rest_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])

@@ -23,6 +23,10 @@ class Events:
         outcome = report.when if report.passed and report.when != "call" else report.outcome
         self.emit(report.nodeid, outcome, text.removeprefix("Skipped: "), getattr(report, "duration", 0))
 
+    def pytest_deselected(self, items):
+        for item in items:
+            self.emit(item.nodeid, "left out")
+
     def pytest_sessionfinish(self):
         self.emit("its end", "finished")
 

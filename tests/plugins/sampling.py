@@ -63,9 +63,12 @@ def main_part(items):
 # Before -k deselects tests, and before pytest reorders them by their fixtures.
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
-    items[:] = items[::config.getoption("--every")]
-    waiting = out_of_turn(config, items)
-    items[:] = [item for item in chosen_part(config, items) if item not in waiting]
+    taken = items[::config.getoption("--every")]
+    waiting, chosen = out_of_turn(config, taken), chosen_part(config, taken)
+    due = chosen if config.getoption("--part") == "rest" else items  # `make check` has run the others
+    kept = set(chosen) - waiting
+    config.hook.pytest_deselected(items=[item for item in due if item not in kept])
+    items[:] = [item for item in chosen if item in kept]
 
 
 def chosen_part(config, items):

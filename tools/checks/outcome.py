@@ -25,6 +25,7 @@ class Outcome(NamedTuple):
     failed: int = 0
     output: str = ""  # of failures that have not been printed yet
     skipped: Sequence[Skip] = ()
+    left_out: int = 0  # cases that are not in this sample or turn
 
 
 Part = Callable[[], Outcome]
@@ -65,4 +66,5 @@ def verdict(complaints: Iterable[str]) -> Outcome:
 def total(outcomes: Iterable[Outcome]) -> Outcome:
     found = list(outcomes)
     return Outcome(sum(one.passed for one in found), sum(one.failed for one in found),
-                   "".join(one.output for one in found if one.failed), [skip for one in found for skip in one.skipped])
+                   "".join(one.output for one in found if one.failed), [skip for one in found for skip in one.skipped],
+                   sum(one.left_out for one in found))

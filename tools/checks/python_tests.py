@@ -90,7 +90,7 @@ def follow(lines: Iterable[str], wait: Callable[[], int]) -> tuple[Outcome, Coun
     status = wait()
     is_broken = not counts["finished"] or status not in ((TESTS_FAILED,) if counts["failed"] else (0, NO_TESTS))
     output = f"pytest ended with status {status} at {test}:\n{other}" if is_broken else ""
-    return Outcome(counts["passed"], counts["failed"] + is_broken, output, skipped), durations
+    return Outcome(counts["passed"], counts["failed"] + is_broken, output, skipped, counts["left out"]), durations
 
 
 def run_pytest(tests: Sequence[Path], *options: str, setting: Setting = TREE) -> Outcome:

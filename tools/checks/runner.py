@@ -63,9 +63,13 @@ class Run:
         if not any(one.passed or one.failed for one in self.outcomes[name]):
             say(f"FAILED in {name}: it ran no test")
             self.outcomes[name].append(Outcome(failed=1))
-        passed, failed, _, skipped = total(self.outcomes[name])
+        passed, failed, _, skipped, _ = total(self.outcomes[name])
         say(f"{name:32}{self.seconds[name]:7.1f} s {passed:6} passed"
             + f", {len(skipped)} skipped" * bool(skipped) + f", {failed} FAILED" * bool(failed))
+
+    def left_out(self) -> dict[str, int]:
+        """By step."""
+        return {name: count for name, outcomes in self.outcomes.items() if (count := total(outcomes).left_out)}
 
     def drain(self, *queues: Queue) -> None:
         for queue in queues:
