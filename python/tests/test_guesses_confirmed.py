@@ -76,7 +76,7 @@ def test_a_new_method_is_safe_without_being_listed(count, monkeypatch, tmp_path)
 
 
 def test_dask_gets_all_rows_and_columns():
-    assert len(with_column(Function(lambda number: [number] * 2)).explode("w").id.to_dask()) == 24
+    assert len(with_column(Function(late_list)).explode("w").id.to_dask()) == 14
     assert list(with_column(Function(int)).select_dtypes("number").to_dask().compute()) == ["id", "key", "w"]
 
 
@@ -101,19 +101,23 @@ def test_a_delayed_call_gets_all_rows_and_columns_in_any_container(container):
 
 
 @pytest.mark.always
-def test_explode_follows_a_function_that_begins_to_return_lists():
+@pytest.mark.parametrize("container", CONTAINERS)
+def test_a_mapped_function_gets_all_rows_in_any_container(container):
+    pack, unpack = CONTAINERS[container]
+    rows = with_column(Function(late_list)).explode("w")[["id"]]
+    counts = dd.from_pandas(DATA, 3).map_partitions(lambda _, given: pd.Series([len(unpack(given))]), pack(rows), meta=("n", int))
+    assert counts.compute().tolist() == [4, 4, 6]
+
+
+@pytest.mark.always
+@pytest.mark.parametrize("is_partition", [False, True])
+def test_explode_follows_a_function_that_begins_to_return_lists(is_partition):
     ids = with_column(function := Function(str)).explode("w").id
-    last, of_dask = ids.partitions[-1], ids.to_dask()
-    assert (len(last), len(of_dask)) == (4, 12)
+    last = ids.partitions[-1]
+    with pytest.warns(UserWarning, match="would miss later lists"):
+        assert (len(last), len(dask.compute(ids)[0])) == (4, 12)
     function.function = late_list
-    with pytest.raises(TypeError, match="meta="):  # Dask's computation cannot restart
-        len(of_dask)
-    assert len(last) == 6
-
-
-def test_a_loop_over_exploded_partitions_calls_the_function_once_for_each_row():
-    parts = with_column(function := Function(str)).explode("w").id.partitions
-    assert [number for part in parts for number in part.compute()] == function.ids == IDS
+    assert (len(last) if is_partition else len(dask.compute(ids)[0]) - 8) == 6
 
 
 @pytest.mark.parametrize(("function", "dtype"), [(str, "object"), (int, "int64")])
@@ -123,6 +127,7 @@ def test_exploded_values_that_are_no_lists_stay_beside_their_rows(function, dtyp
     rows["w"] = rows.id.apply(Function(function), meta=("w", dtype))
     made = rows.assign(v=rows.w.explode(), u=rows.explode("w").id + rows.id)[rows.w.explode().notna()].compute()
     assert made.v.tolist() == list(map(function, IDS)) and made.u.tolist() == (DATA.id * 2).tolist()
+    assert list(map(len, (rows.explode("w").id + rows.id).partitions)) == [4, 4, 4]
 
 
 def test_a_join_keeps_its_key_when_an_earlier_guess_is_corrected():

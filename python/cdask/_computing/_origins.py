@@ -5,6 +5,7 @@ import copy
 import dataclasses
 import functools
 import weakref
+from collections import OrderedDict
 from collections.abc import Callable, Iterable
 from typing import Any, NamedTuple
 
@@ -132,10 +133,25 @@ def traceable(thing: Any) -> Any:
 
 
 def items_of(thing: Any) -> Any:
+    """Of the containers in which functions can get lazy arguments (_traversal.py)."""
     kind = type(thing)
-    if kind in (list, tuple):
+    if issubclass(kind, (list, tuple)):
         return thing
-    return thing.values() if kind is dict else state_of(thing).values() if kind in HOLDERS else ()
+    if issubclass(kind, dict):
+        return thing.values()
+    has_fields = hasattr(kind, "__dataclass_fields__") and kind is not Input and not callable(thing)
+    return state_of(thing).values() if has_fields or kind in HOLDERS else ()
+
+
+def with_items(thing: Any, items: list[Any]) -> Any:
+    """The container that a function would get in place of `thing`."""
+    if isinstance(thing, tuple):
+        return tuple.__new__(type(thing) if hasattr(thing, "_fields") else tuple, items)
+    if isinstance(thing, dict):
+        return (OrderedDict if type(thing) is OrderedDict else dict)(zip(thing, items, strict=True))
+    if isinstance(thing, list):
+        return items
+    return with_state(object.__new__(type(thing)), dict(zip(state_of(thing), items, strict=True)))
 
 
 def changed(thing: Any, change: Callable[[Any], Any], depth: int = 0) -> Any:
@@ -144,12 +160,11 @@ def changed(thing: Any, change: Callable[[Any], Any], depth: int = 0) -> Any:
     if kind in PLAIN:
         return thing
     items = items_of(thing)
-    if depth < DEPTH_MAX and not PLAIN.issuperset(map(type, items)):
+    if depth < DEPTH_MAX and not PLAIN.issuperset(map(type, items)) and (
+            kind in (list, tuple, dict) or kind in HOLDERS or any_has_origin(items, depth + 1)):  # the user's others stay
         made = [changed(one, change, depth + 1) for one in items]
         if any(new is not old for new, old in zip(made, items, strict=True)):
-            if kind in HOLDERS:
-                return with_state(object.__new__(kind), dict(zip(state_of(thing), made, strict=True)))
-            return dict(zip(thing, made, strict=True)) if kind is dict else kind(made)
+            return with_items(thing, made)
     return change(thing)
 
 
@@ -157,7 +172,7 @@ def any_has_origin(things: Iterable[Any], depth: int = 1) -> bool:
     for one in things:
         if type(one) in PLAIN:
             continue
-        if id(one) in _origins:
+        if id(one) in _origins or type(one) is Input:
             return True
         if depth < DEPTH_MAX and (items := items_of(one)) and not PLAIN.issuperset(map(type, items)) and any_has_origin(
                 items, depth + 1):

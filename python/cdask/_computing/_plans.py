@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .. import _abi
+from .._support import _upcalls
 from . import _commits
 from ._guessing import Guess
 from ._reliance import frames_of
@@ -29,6 +30,7 @@ def use_of(frames: Sequence[Any], purpose: Purpose = Purpose.COMPUTE, npartition
     return Use(frames, checked_by, purpose, npartitions)
 
 
+@_upcalls.use_of_inputs.provide
 def use_of_inputs(purpose: Purpose) -> Use:
     step = running_step()
     return use_of([frame for one in (step.inputs if step else ()) for frame in frames_of(one.thing)], purpose)

@@ -1,7 +1,7 @@
 """Whether a call's result relies on the types of its inputs in a way that its expression does not show.
 
 A wrong guess is corrected when its function runs. But the optimizer prunes a function whose columns are not used, although a call
-may have chosen rows or columns by their type: select_dtypes() drops numbers that it takes for strings.
+may have chosen rows or columns by their type: explode() returns its input if it takes them for strings.
 """
 from __future__ import annotations
 

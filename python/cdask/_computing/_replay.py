@@ -41,11 +41,12 @@ from ._origins import (
     traced_copy,
 )
 from ._settling import (
+    Purpose,
     Unprepared,
     awaited_guesses,
     confirm,
-    defers_reading,
     defers_operand,
+    defers_reading,
     end_deferrals,
     end_look,
     may_repeat_effects,
@@ -83,8 +84,8 @@ from ._steps import (
 )
 
 __all__ = ["HELPERS", "HOLDERS", "PLAIN", "Guess", "Misfit", "Probe", "Step", "awaited_guesses", "commits", "defers_reading",
-           "defers_operand", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site", "is_recording",
-           "is_replaying", "journal", "may_repeat_effects", "needs_record", "new_guess", "new_site",
+           "defers_operand", "guess_of", "guesses_behind", "handle_of", "has_effects", "history", "history_of_site",
+           "is_recording", "is_replaying", "journal", "may_repeat_effects", "needs_record", "new_guess", "new_site",
            "note", "notes_behind", "observers", "origin_of", "outside_calls", "pin_arguments", "prepare", "reads_early",
            "recorded", "require_real_types", "resumed", "scheduler_of_replay", "snapshot", "state_of", "steps_up_to",
            "traced_copy", "weak_guesses", "with_real_types"]
@@ -172,6 +173,7 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 step.guesses = {} if any(one.origin and one.origin.is_stale for one in earlier.inputs) else earlier.guesses
             if not step.is_repeatable:
                 prepare(settles=True)
+                prepare(use=_upcalls.use_of_inputs(Purpose.EXPORT))  # its result will have no record
             is_built, _running.has_computed, nruns = True, False, len(_running.journal.runs) if _running.journal else 0
             if recorder.limits_rows:
                 warn_of_early_rows()

@@ -63,7 +63,7 @@ def keep_expressions(last: Step) -> None:
     """For a lazy write that is about to run. Built anew, an append would not know its receipt, and would add its rows again."""
     journal().retyped.clear()
     for step in steps_before(last):
-        step.has_value, step.read_by, step.can_check = False, None, False
+        step.has_value, step.read_by = False, None
 
 
 def end_look() -> None:
@@ -108,43 +108,30 @@ def open_before_calls(last: Step) -> list[Guess]:
             for guess in step.guesses.values() if guess.look and guess.has_open_objects]
 
 
-def confirms_anew(steps: Sequence[Step], use: Use) -> bool:
-    """Dask computes without asking, and a loop over partitions must not run a function on all of them each time."""
-    return use.purpose is Purpose.COMPUTE and not any(step.drops_partitions for step in steps)
-
-
-def needs_own_check() -> bool:
-    """For a call whose rows rest on guessed types: whether its expression has to check them, because not each computation will."""
-    if not is_recording():
-        return False
-    _running.call.can_check = not _running.call.must_check
-    return bool(_running.call.must_check)
-
-
-def ask_for_checks(last: Step, use: Use) -> bool:
-    """Marks those steps. Returns whether there are any."""
-    steps = list(steps_up_to(last, skips_persisted=True))
-    if use.purpose is Purpose.SHOW or confirms_anew(steps, use):
-        return False
-    asked = [step for step in steps if step.can_check and step is not last]
-    for step in asked:
-        step.can_check, step.must_check, step.is_stale = False, True, True
-        Guess.corrections += 1
-    return bool(asked)
+def pruned_guesses(relying: Sequence[Step], use: Use, is_due: Callable[[Guess], bool]) -> list[Guess]:
+    """Those that these steps have relied on, although the plan does not check them."""
+    guesses = [guess for step in steps_up_to(*relying, skips_persisted=True) for guess in step.guesses.values()
+               if guess.confirm and is_due(guess)]
+    pruned = set(guesses).difference(use.checked_by(use.frames, guesses))
+    used = [step for step in relying if not (step.guesses and pruned.issuperset(step.guesses.values()))]
+    return use.checked_by([frame for step in used for frame in step.relied_on], [one for one in guesses if one in pruned])
 
 
 def unconfirmed_guesses(last: Step, use: Use) -> list[Guess]:
-    """Those that calls have relied on, although the plan does not check them."""
+    """The pruned ones that have to be confirmed before this use."""
     steps = list(steps_up_to(last, skips_persisted=True))
     relying = [step for step in steps if step.relied_on and step is not last]
     if not relying:
         return []
-    is_whole = confirms_anew(steps, use)
-    guesses = [guess for step in steps_up_to(*relying, skips_persisted=True) for guess in step.guesses.values()
-               if guess.confirm and guess.key not in journal().confirmed and (is_whole or not guess.is_confirmed)]
-    pruned = set(guesses).difference(use.checked_by(use.frames, guesses))
-    used = [step for step in relying if not (step.guesses and pruned.issuperset(step.guesses.values()))]
-    return use.checked_by([frame for step in used for frame in step.relied_on], [one for one in guesses if one in pruned])
+    # A loop over partitions runs a function on all of them each time only if rows are at stake.
+    is_whole = use.purpose is Purpose.COMPUTE and not any(step.drops_partitions for step in steps)
+    of_rows = [] if is_whole else pruned_guesses([step for step in relying if step.chooses_rows], use, lambda guess: True)
+    due = pruned_guesses(relying, use, lambda guess: guess.key not in journal().confirmed and (
+        is_whole or not guess.is_confirmed or guess in of_rows))
+    if of_rows and not due and use.purpose is Purpose.EXPORT:
+        advise("explode() has found no lists among a function's results, whose column is not used. What goes to Dask or "
+               "from_delayed() will not call the function again, and would miss later lists: keep that column")
+    return due
 
 
 def reads_early(has_function: bool = False) -> bool:
@@ -212,7 +199,7 @@ def prepare(settles: bool = False, scheduler: Any = None, use: Use | None = None
     if not is_recording() or _running.is_replaying or step.is_settled:
         return
     writes = any(commits(one.thing) for one in step.inputs)
-    if notice_changes(step, writes or use is None or use.purpose is Purpose.COMPUTE) or use and ask_for_checks(step, use):
+    if notice_changes(step, writes or use is None or use.purpose is Purpose.COMPUTE):
         journal().scheduler = scheduler
         raise Unprepared(scheduler)
     require_real_types(scheduler)

@@ -98,7 +98,7 @@ class Step:
         self.ignores_types = ignores(args, kwargs) if callable(ignores := recorder.ignores_types) else ignores
         self.relied_on: list[Any] = []  # expressions (_reliance.py)
         self.drops_partitions = False  # so a loop may compute the results of many such steps
-        self.can_check = self.must_check = False  # see needs_own_check()
+        self.chooses_rows = False  # by the types that it relies on
         self.may_relabel = False  # whether other types might give its result other columns
         self.needs_first_types = False  # its result goes to calls that a restart cannot repeat
         self.shows_index = False  # it makes columns of the index
@@ -199,7 +199,7 @@ class Step:
         args, kwargs = changed(self.arguments, lambda one: things[one] if type(one) is Input else one, -1)
         outer, self.names, self.notes, self.watched, self.contents = _running.call, [], [], [], []
         _running.call, _running.is_replaying, self.may_defer, nruns = self, True, self.is_deferred, len(journal().runs)
-        _running.has_computed = self.can_check = False
+        _running.has_computed = self.chooses_rows = False
         try:
             made = self.recorder.again(*args, **kwargs)
             assigned = [new for old, new in things.items() if self.is_in_place or handle_of(new) is not handle_of(old.thing)]
@@ -346,6 +346,12 @@ def ignore_types() -> None:
     """Declares Recorder.ignores_types for the running call."""
     if is_recording():
         _running.call.ignores_types = True
+
+
+def choose_rows_by_types() -> None:
+    """Each computation of the running call's result confirms its guesses, even in a loop over partitions."""
+    if is_recording():
+        _running.call.chooses_rows = True
 
 
 def show_index() -> None:

@@ -218,7 +218,7 @@ def with_lists(args: tuple, kwargs: dict[str, Any]) -> Arguments:
 
 
 def with_plain_containers(args: tuple, kwargs: dict[str, Any]) -> Arguments:
-    """Of concat(). A record finds lazy objects only in lists, tuples and dicts."""
+    """Of concat(). A record finds no lazy objects in iterators and views."""
     def plain(one: Any) -> Any:
         if isinstance(one, (Lazy, str)) or not isinstance(one, Iterable) or hasattr(one, "ndim"):
             return one

@@ -10,9 +10,8 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._computing._reliance import calls_python
 from ..._computing._replay import defers_reading, reads_early, recorded
-from ..._computing._settling import needs_own_check
+from ..._computing._steps import choose_rows_by_types
 from ..._conversion import _carried, _nested
 from ..._support._absent import missing
 from ..._support._pandas_versions import STR, is_str
@@ -108,22 +107,11 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
     return pd.Series(values, index, object, column.name)
 
 
-def all_true(partition: Any) -> pd.Series:
-    return pd.Series(True, partition.index)
-
-
-def checked_rows(rows: Any, columns: Any) -> Any:
-    """All rows, for `columns` whose types allow no lists. The filter keeps the check of guessed types in every plan. It is made
-    only if needed, since filtered rows are harder to align with the others."""
-    if not (calls_python(columns._frame) and needs_own_check()):
-        return rows
-    return rows[rowwise(all_true, columns, meta=pd.Series([True, True]))]
-
-
 def exploded(column: Any) -> Any:
     """explode() of a column: values that are no lists stay."""
     if not _carried.is_objects(column.dtype):
-        return checked_rows(column, column)
+        choose_rows_by_types()
+        return column
     return with_divisions_of(column, exploded_rows(column) if is_exploded_natively(column) else exploded_by_pandas(column))
 
 

@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ..._binding._ignored import warn_of_unused
+from ..._computing._steps import choose_rows_by_types
 from ..._conversion import _axes, _carried, _labels
 from ..._conversion._retyping import with_categories
 from ..._support._pandas_versions import IS_PANDAS_2
@@ -17,7 +18,6 @@ from .._functions._mapped import with_divisions_of
 from .._functions._rowwise import rowwise
 from .._support._typed import with_columns
 from ._melt import melted
-from ._lists import checked_rows
 from ._nested_columns import exploded_rows, is_exploded_natively
 from ._pivot import pivot, pivot_table, values_of
 
@@ -280,7 +280,8 @@ class Reshaping(Collection):
             return rows.explode(column).reset_index(drop=True)
         names = _labels.listed(column, self)
         if not any(_carried.is_objects(rows[name].dtype) for name in names):
-            return checked_rows(rows, rows[list(dict.fromkeys(names))])
+            choose_rows_by_types()
+            return self
         if len(set(names)) == len(names) and all(is_exploded_natively(rows[name]) for name in names):
             return with_divisions_of(rows, exploded_rows(rows, names))
         example = rows._example().explode(names)
