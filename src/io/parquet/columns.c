@@ -5,6 +5,7 @@
 #include "io/csv/name_map.h"
 #include "io/index_names.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/empty.h"
 #include "io/parquet/encoded_levels.h"
 #include "io/parquet/int96.h"
 #include "io/parquet/nested.h"
@@ -89,16 +90,23 @@ static struct parquet_column column_of(const struct parquet_field *field)
     return column;
 }
 
-/* Whether statistics show that a flat field has only nulls. */
-static bool is_empty(const struct parquet_footer *footer, const struct parquet_field *field)
+/* A number that fields of the same stored type share. All nested ones have 0. */
+static uint64_t stored_type_of(const struct parquet_field *field)
 {
-    bool has_only_nulls = !field->is_nested && field->definition > 0;
-    for (int32_t i = 0; has_only_nulls && i < footer->ngroups; i++) {
-        const struct parquet_group *group = &footer->groups[i];
-        has_only_nulls =
-            !group->nrows || group->chunks[field->chunk].statistics.null_count == group->nrows;
-    }
-    return has_only_nulls;
+    const struct parquet_element *element = field->element;
+    if (field->is_nested)
+        return 0;
+    return (uint64_t)(uint32_t)parquet_type(element) << 32 | (uint64_t)element->meaning << 16 |
+           (uint64_t)element->is_duration << 4 | (uint64_t)element->is_category << 3 |
+           (uint64_t)element->is_nullable << 2 | (uint64_t)(element->period != NULL) << 1 | 1;
+}
+
+static bool has_empty_type(const struct parquet_column *column, const struct parquet_field *field)
+{
+    for (int i = 0; i < column->nempty_types; i++)
+        if (column->empty_types[i] == stored_type_of(field))
+            return true;
+    return false;
 }
 
 /* Whether the type of an empty field would refuse or change the values of another one. Plain
@@ -106,41 +114,98 @@ static bool is_empty(const struct parquet_footer *footer, const struct parquet_f
 static bool is_misleading(const struct parquet_field *empty, const struct parquet_field *filled)
 {
     struct parquet_column guessed = column_of(empty), real = column_of(filled);
-    if (guessed.is_unknown)
-        return false;
-    return filled->is_nested || unite_types(guessed.type, real.type) == DK_TYPE_COUNT ||
+    return empty->is_nested || filled->is_nested ||
+           unite_types(guessed.type, real.type) == DK_TYPE_COUNT ||
            (empty->element->meaning == MEANS_TEXT) != (filled->element->meaning == MEANS_TEXT) ||
            !guessed.loss.what != !real.loss.what ||
            (real.is_nullable && type_is_integer(real.type) && type_is_float(guessed.type));
 }
 
-/* Writers guess the type of a column without values: pandas has floats there. If such a guess is in
- * the way, the column takes the type of the first file with values. */
-static void skip_empty_fields(const struct parquet_source *source, int32_t lead,
-                              struct parquet_column *column)
+#define STORED_TYPES_MAX 32
+
+/* The different types in which files store a column, each with its first field. */
+struct stored_types {
+    int count;
+    uint64_t types[STORED_TYPES_MAX];
+    const struct parquet_field *fields[STORED_TYPES_MAX];
+    bool are_empty[STORED_TYPES_MAX];
+};
+
+/* Returns whether one of them would be misleading if it were empty. */
+static bool find_stored_types(const struct parquet_source *source,
+                              const struct parquet_column *column, struct stored_types *out)
 {
-    const struct parquet_field *first = NULL, *filled = NULL;
-    for (int32_t i = lead; i < source->nfiles && !filled; i++) {
+    bool may_mislead = false;
+    for (int32_t i = 0; i < source->nfiles && out->count < STORED_TYPES_MAX; i++) {
         const struct parquet_field *field = parquet_field_of(footer_of(source, i), column);
         if (!field || field->element->meaning == MEANS_NOTHING)
             continue;
-        first = first ? first : field;
-        filled = is_empty(footer_of(source, i), field) ? NULL : field;
-    }
-    filled = filled ? filled : first;
-    /* Bindings find periods and the order of categories in the first schema. */
-    if (!filled || (filled != first && (filled->element->period || filled->element->is_ordered)))
-        return;
-    for (int32_t i = lead; i < source->nfiles && !column->skips_empty; i++) {
-        const struct parquet_field *field = parquet_field_of(footer_of(source, i), column);
-        if (!field || !is_empty(footer_of(source, i), field) || !is_misleading(field, filled))
+        int at = 0;
+        out->types[out->count] = stored_type_of(field);
+        while (out->types[at] != out->types[out->count])
+            at++;
+        if (at < out->count)
             continue;
-        struct parquet_column real = column_of(filled);
-        real.name = column->name;
-        real.at = column->at;
-        real.skips_empty = true;
-        *column = real;
+        for (int j = 0; j < at; j++)
+            may_mislead |=
+                is_misleading(field, out->fields[j]) || is_misleading(out->fields[j], field);
+        out->fields[out->count++] = field;
     }
+    return may_mislead;
+}
+
+static dk_status is_empty_in_all(const struct parquet_source *source,
+                                 const struct parquet_column *column, uint64_t type, bool *out)
+{
+    *out = true;
+    for (int32_t i = 0; *out && i < source->nfiles; i++) {
+        const struct parquet_field *field = parquet_field_of(footer_of(source, i), column);
+        if (field && stored_type_of(field) == type)
+            DK_TRY(parquet_is_empty(source->memory, &source->files[i], field, out));
+    }
+    return DK_OK;
+}
+
+/* If the type of files without values is in the way, the column takes the first type with values.
+ */
+static dk_status skip_empty_fields(struct parquet_source *source, struct parquet_column *column)
+{
+    struct stored_types stored = {0};
+    int filled = 0;
+    bool is_misled = false;
+    if (column->is_index || !find_stored_types(source, column, &stored))
+        return DK_OK;
+    for (int i = stored.count - 1; i >= 0; i--) {
+        DK_TRY(is_empty_in_all(source, column, stored.types[i], &stored.are_empty[i]));
+        filled = stored.are_empty[i] ? filled : i;
+    }
+    const struct parquet_field *field = stored.fields[filled];
+    /* Bindings find periods and the order of categories in the first schema. */
+    if (filled && (field->element->period || field->element->is_ordered))
+        return DK_OK;
+    struct parquet_column real = column_of(field);
+    uint64_t *empty = arena_alloc(&source->arena, (size_t)stored.count * sizeof(*empty));
+    if (!empty)
+        return DK_ENOMEM;
+    for (int i = 0; i < stored.count; i++) {
+        if (i == filled || !stored.are_empty[i])
+            continue;
+        empty[real.nempty_types++] = stored.types[i];
+        is_misled |= is_misleading(stored.fields[i], field);
+    }
+    real.name = column->name;
+    real.at = column->at;
+    real.empty_types = empty;
+    *column = is_misled ? real : *column;
+    return DK_OK;
+}
+
+/* Sets the error for a status of empty.h. */
+static dk_status report_probe(dk_status status, dk_error *err)
+{
+    if (status == DK_ECANCELED)
+        return error_set(err, status, "read_parquet was cancelled");
+    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 /* Keeps an error for the scans that read the column. */
@@ -303,8 +368,7 @@ static dk_status find_in_files(struct parquet_source *source, const dk_warnings 
     DK_TRY(add_index(source, found, &names, err));
     DK_TRY(add_asked(source, found, &names, asked, err));
     for (size_t i = 0; i < found->columns.count; i++)
-        if (!column_at(found, i)->is_index)
-            skip_empty_fields(source, found->lead, column_at(found, i));
+        DK_TRY(report_probe(skip_empty_fields(source, column_at(found, i)), err));
     bool has_told = asked.count != 0;
     dk_error conflict = {0};
     for (int32_t file = found->lead + 1; file < source->nfiles; file++) {
@@ -457,8 +521,7 @@ const struct parquet_field *parquet_field_of(const struct parquet_footer *footer
         return parquet_struct_field_of(footer, column);
     const struct parquet_field *field = parquet_footer_find(footer, column->name, column->at);
     const struct parquet_labels *index = &footer->labels;
-    if (!footer->nrows || column->conflict ||
-        (field && column->skips_empty && is_empty(footer, field)))
+    if (!footer->nrows || column->conflict || (field && has_empty_type(column, field)))
         return NULL; /* its types do not count */
     if (field || !column->is_index || index->ncolumns != 1 || index_name_shown(index->column) ||
         index_name_shown(column->name))
@@ -552,7 +615,7 @@ static dk_status find_all(struct parquet_source *source, const dk_warnings *warn
                       "%s: Parquet files whose names do not end in .parquet, .parq or .pq are left "
                       "out, %d in all: give an empty extension to read them",
                       source->first_skipped, source->nskipped);
-    return parquet_add_nested_columns(source, options) == DK_OK ? DK_OK : error_nomem(err);
+    return report_probe(parquet_add_nested_columns(source, options), err);
 }
 
 dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings *warnings,

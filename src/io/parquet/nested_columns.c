@@ -3,6 +3,7 @@
 #include "column/nested/convert.h"
 #include "io/parquet/bounds.h"
 #include "io/parquet/convert.h"
+#include "io/parquet/empty.h"
 #include "io/parquet/int96.h"
 #include "io/parquet/logical_values.h"
 #include "io/parquet/nested.h"
@@ -61,6 +62,7 @@ static bool has_far_times(const struct parquet_footer *footer, const struct parq
 struct united {
     struct nested_type type;
     bool fits_all;
+    bool skips_empty_parts; /* it fits all but these */
 };
 
 /* Without rows, only the first file counts, as for flat columns. */
@@ -71,6 +73,46 @@ static const struct parquet_field *field_in(const struct parquet_source *source,
     if (has_rows)
         return parquet_field_of(footer, column);
     return file ? NULL : parquet_footer_find(footer, column->name, column->at);
+}
+
+/* Parts that are empty in all files keep the type of the first ones. */
+static void complete_type(struct nested_type *type, const struct nested_type *first)
+{
+    bool are_structs = type->kind == NESTED_STRUCT && first->kind == NESTED_STRUCT;
+    for (int32_t i = 0; are_structs && i < type->nchildren; i++) {
+        int32_t at = nested_find_field(first, type->children[i].name);
+        if (at >= 0)
+            complete_type(&type->children[i], &first->children[at]);
+    }
+    if (nested_is_list(type) && nested_is_list(first))
+        complete_type(type->children, first->children);
+    if (type->kind == NESTED_NULL)
+        *type = *first;
+}
+
+/* For files whose types conflict. `out` stays as it is if their values do, too. */
+static dk_status unite_filled_parts(struct arena *arena, const struct parquet_source *source,
+                                    const struct parquet_column *column, bool int96_as_us,
+                                    struct united *out)
+{
+    struct nested_type common = {.kind = NESTED_NULL}, own;
+    for (int32_t i = 0; i < source->nfiles; i++) {
+        const struct parquet_field *field = field_in(source, i, column, true);
+        if (!field || field->element->meaning == MEANS_NOTHING)
+            continue;
+        if (!field->is_nested || !field->type)
+            return DK_OK;
+        if (int96_as_us)
+            DK_TRY(parquet_int96_retype(arena, NULL, &field));
+        DK_TRY(parquet_filled_type(arena, &source->files[i], field, &own));
+        dk_status status = nested_unite(arena, &common, &own, &common);
+        if (status != DK_OK)
+            return status == DK_ENOMEM ? status : DK_OK;
+    }
+    complete_type(&common, &out->type);
+    out->type = common;
+    out->skips_empty_parts = true;
+    return DK_OK;
 }
 
 static dk_status unite_files(struct arena *arena, const struct parquet_source *source,
@@ -94,6 +136,8 @@ static dk_status unite_files(struct arena *arena, const struct parquet_source *s
         out->fits_all &= status == DK_OK;
         is_wide |= field->type && has_far_times(atomic_load(&source->files[i].footer), field);
     }
+    if (!out->fits_all)
+        DK_TRY(unite_filled_parts(arena, source, column, int96_as_us, out));
     out->type.flags = is_wide ? NESTED_WIDE : 0;
     return DK_OK;
 }
@@ -207,6 +251,7 @@ static dk_status add_columns(struct parquet_source *source, const struct united 
             continue;
         columns[i].type = nested_stored_type(type);
         columns[i].loss = (struct loss){0};
+        columns[i].skips_empty_parts = types[i].skips_empty_parts;
         columns[i].is_conformed = source->snapshot != NULL;
         columns[i].nested = nested_type_name(&source->arena, type, flags);
         if (!columns[i].nested)
@@ -243,7 +288,7 @@ dk_status parquet_add_given_nested_columns(struct parquet_source *source,
         return DK_ENOMEM;
     for (int32_t i = 0; i < schema->nchildren; i++) {
         if (type_is_nested(source->columns[i].type))
-            types[i] = (struct united){schema->children[i], true};
+            types[i] = (struct united){.type = schema->children[i], .fits_all = true};
     }
     dk_status status = add_columns(source, types, wide_times);
     memory_free(source->memory, types, nbytes);

@@ -5,6 +5,7 @@
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/nested/convert.h"
 #include "column/null_rows.h"
+#include "io/parquet/empty.h"
 #include "io/parquet/int96.h"
 #include "io/parquet/nested.h"
 #include "io/parquet/nested_leaf.h"
@@ -22,6 +23,7 @@ struct node {
 
 struct parquet_nested_reader {
     struct arena arena;
+    struct nested_type stored; /* as the cast sees it */
     struct nested_type wanted;
     bool casts;
     struct node root;
@@ -90,8 +92,13 @@ static dk_status open_reader(struct parquet_nested_reader *reader,
                          column->nested);
     if (parquet_int96_retype(&reader->arena, &reader->wanted, &field) != DK_OK)
         return error_nomem(err);
+    reader->stored = *field->type;
+    if (column->skips_empty_parts &&
+        parquet_castable_type(&reader->arena, field->type, &reader->wanted, &reader->stored) !=
+            DK_OK)
+        return error_nomem(err);
     if (!column->is_conformed)
-        DK_TRY(nested_check_cast(&reader->arena, field->type, &reader->wanted, err));
+        DK_TRY(nested_check_cast(&reader->arena, &reader->stored, &reader->wanted, err));
     reader->casts = !nested_types_equal(field->type, &reader->wanted);
     reader->assembled.type = reader->selected.type = nested_stored_type(field->type);
     reader->leaves =
@@ -293,6 +300,5 @@ dk_status parquet_nested_load(struct parquet_nested_reader *reader, struct parqu
             return error_nomem(err);
         values = vec_view(made);
     }
-    return reader->casts ? nested_cast(reader->root.field->type, &reader->wanted, &values, out, err)
-                         : DK_OK;
+    return reader->casts ? nested_cast(&reader->stored, &reader->wanted, &values, out, err) : DK_OK;
 }

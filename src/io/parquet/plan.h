@@ -43,10 +43,14 @@ struct parquet_column {
     const char *nested; /* the name of its nested type (nested.h); NULL: it is flat */
     const struct parquet_column *parent; /* the struct whose field number `at` it is; NULL: none */
     const char *field_name;
-    bool is_conformed;    /* footers were checked against its nested type (snapshot.h) */
-    bool is_unknown;      /* of a file: no value is there, so the type is that of another file */
-    bool may_round;       /* it has decimals, and the options ask for floats */
-    bool skips_empty;     /* a file that has only nulls in it counts as one that lacks it */
+    bool is_conformed; /* footers were checked against its nested type (snapshot.h) */
+    bool is_unknown;   /* of a file: no value is there, so the type is that of another file */
+    bool may_round;    /* it has decimals, and the options ask for floats */
+    bool
+        skips_empty_parts; /* of its nested type, those that a file has in another type are empty */
+    /* The stored types in which no file has a value (columns.c). Such a file lacks the column. */
+    uint8_t nempty_types;
+    const uint64_t *empty_types;
     const char *conflict; /* the error for a scan of it, if its files have no common type */
 };
 

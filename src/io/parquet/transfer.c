@@ -51,11 +51,16 @@ static void put_column(struct writer *out, const struct parquet_source *source,
     writer_u32(out, (uint32_t)column->type);
     writer_u8(out, (uint8_t)column->place);
     writer_u32(out, (uint32_t)column->at);
-    writer_u8(out, (uint8_t)(column->is_index | column->is_narrow << 1 |
-                             (column->words != NULL) << 2 | column->skips_empty << 3 |
-                             (column->conflict != NULL) << 4 | column->decodes_entries << 7));
+    writer_u8(out,
+              (uint8_t)(column->is_index | column->is_narrow << 1 | (column->words != NULL) << 2 |
+                        column->skips_empty_parts << 3 | (column->conflict != NULL) << 4 |
+                        (column->nempty_types != 0) << 5 | column->decodes_entries << 7));
     if (column->conflict)
         writer_text(out, column->conflict);
+    if (column->nempty_types)
+        writer_u8(out, column->nempty_types);
+    for (int i = 0; i < column->nempty_types; i++)
+        writer_i64(out, (int64_t)column->empty_types[i]);
     writer_text(out, column->nested);
     writer_text(out, column->field_name);
     if (column->parent)
@@ -148,6 +153,20 @@ static void get_parent(const struct parquet_source *source, struct cursor *in,
         in->overrun |= ++depth > NESTED_DEPTH_MAX;
 }
 
+static dk_status get_empty_types(struct arena *arena, struct cursor *in,
+                                 struct parquet_column *column)
+{
+    uint8_t count = cursor_u8(in);
+    uint64_t *types = arena_calloc(arena, count * sizeof(*types));
+    if (!types)
+        return DK_ENOMEM;
+    for (int i = 0; i < count; i++)
+        types[i] = (uint64_t)cursor_i64(in);
+    column->empty_types = types;
+    column->nempty_types = count;
+    return DK_OK;
+}
+
 static dk_status get_column(struct parquet_source *source, struct cursor *in,
                             struct parquet_column *column)
 {
@@ -159,9 +178,11 @@ static dk_status get_column(struct parquet_source *source, struct cursor *in,
     column->is_index = flags & 1;
     column->decodes_entries = flags & 128;
     column->is_narrow = flags & 2 && column->type == DATE32_TYPE;
-    column->skips_empty = flags & 8;
+    column->skips_empty_parts = flags & 8;
     if (flags & 16)
         DK_TRY(arena_read_text(&source->arena, in, &column->conflict));
+    if (flags & 32)
+        DK_TRY(get_empty_types(&source->arena, in, column));
     DK_TRY(arena_read_text(&source->arena, in, &column->nested));
     DK_TRY(arena_read_text(&source->arena, in, &column->field_name));
     if (column->field_name)
