@@ -85,7 +85,7 @@ def test_several_files(tmp_path: Path) -> None:
     assert df.y.isna().sum().compute() == 1
     pd.DataFrame({"x": ["a"]}).to_feather(tmp_path / "z.feather")
     with pytest.raises(ValueError, match="z.feather: column 'x' has str, and int64 in the files before it"):
-        dd.read_feather(tmp_path)
+        dd.read_feather(tmp_path).x.compute()
 
 
 def test_types_that_differ(tmp_path: Path) -> None:

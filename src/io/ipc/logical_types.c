@@ -28,7 +28,7 @@ struct checked {
 };
 
 struct checking {
-    const struct ipc_plan *plan;
+    struct ipc_plan *plan;
     struct checked *columns;
 };
 
@@ -45,31 +45,32 @@ static dk_status check_file(struct checking *checking, const struct ipc_file *fi
                             struct arena *arena, const dk_warnings *warnings, dk_error *err)
 {
     const struct ipc_contents *contents = atomic_load(&file->contents);
+    dk_error conflict = {0};
     if (!contents->nrows)
         return DK_OK;
     if (ipc_types_read(arena, contents->schema.pandas, note_period, checking) != DK_OK)
         return error_nomem(err);
     for (int32_t i = 0; i < checking->plan->ncolumns; i++) {
-        const struct ipc_column *column = &checking->plan->columns[i];
+        struct ipc_column *column = &checking->plan->columns[i];
         if (column->at < 0)
             continue; /* the numbers of the rows */
         const struct ipc_field *field = ipc_find_field(&contents->schema, column->name, column->at);
         struct checked *checked = &checking->columns[i];
         const char *period = checked->period;
         checked->period = NULL;
-        if (!field || field->type.layout == IPC_NOTHING)
+        if (!field || field->type.layout == IPC_NOTHING || column->conflict)
             continue;
         struct logical_type type = {file->file.path, period ? LOGICAL_PERIOD : kind_of(field),
                                     ipc_type_of(field), period};
         checked->first = checked->first.path ? checked->first : type;
-        DK_TRY(logical_types_compare(column->name, &checked->first, &type, warnings,
-                                     &checked->has_warned, err));
+        if (logical_types_compare(column->name, &checked->first, &type, warnings,
+                                  &checked->has_warned, &conflict) != DK_OK)
+            DK_TRY(ipc_keep_conflict(checking->plan, column, &conflict, err));
     }
     return DK_OK;
 }
 
-dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings *warnings,
-                                  dk_error *err)
+dk_status ipc_check_logical_types(struct ipc_plan *plan, const dk_warnings *warnings, dk_error *err)
 {
     struct arena arena;
     arena_init(&arena, plan->arena.memory);
@@ -79,6 +80,8 @@ dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings
     for (int32_t i = 0; i < plan->nfiles && status == DK_OK; i++)
         status = check_file(&checking, &plan->files[i], &arena, warnings, err);
     arena_deinit(&arena);
+    if (status == DK_OK && plan->labels >= 0 && plan->columns[plan->labels].conflict)
+        return error_set(err, DK_EPARSE, "%s", plan->columns[plan->labels].conflict);
     return status;
 }
 

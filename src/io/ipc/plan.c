@@ -245,6 +245,13 @@ static dk_status find_type(const struct ipc_plan *plan, struct ipc_column *colum
     return DK_OK;
 }
 
+dk_status ipc_keep_conflict(struct ipc_plan *plan, struct ipc_column *column,
+                            const dk_error *conflict, dk_error *err)
+{
+    column->conflict = arena_strdup(&plan->arena, conflict->message);
+    return column->conflict ? DK_OK : error_nomem(err);
+}
+
 struct marking {
     const struct ipc_schema *schema;
     struct ipc_column *columns;
@@ -271,6 +278,7 @@ static dk_status find_columns(struct ipc_plan *plan, struct ipc_column **out, dk
     size_t count = (size_t)schema->nfields + 1;
     struct ipc_column *columns = arena_calloc(&plan->arena, count * sizeof(*columns));
     struct name_map places;
+    dk_error conflict = {0};
     if (!columns || name_map_init(&places, &plan->arena, count) != DK_OK)
         return error_nomem(err);
     for (int32_t i = 0; i < schema->nfields; i++) {
@@ -280,7 +288,8 @@ static dk_status find_columns(struct ipc_plan *plan, struct ipc_column **out, dk
             return error_set(err, DK_EPARSE, "%s: two columns are called '%s'",
                              plan->files[0].file.path, field->name);
         columns[i] = (struct ipc_column){.name = field->name, .type = ipc_type_of(field), .at = i};
-        DK_TRY(find_type(plan, &columns[i], err));
+        if (find_type(plan, &columns[i], &conflict) != DK_OK)
+            DK_TRY(ipc_keep_conflict(plan, &columns[i], &conflict, err));
     }
     struct marking marking = {schema, columns};
     if (ipc_types_read(&plan->arena, schema->pandas, mark_type, &marking) != DK_OK)

@@ -19,6 +19,7 @@ struct ipc_column {
     bool is_nullable;   /* pandas had it in a type that has <NA> */
     const char *nested; /* the name of its nested type; NULL: it is flat */
     const char *lost;   /* what others have of it, and tables do not; NULL: nothing */
+    const char *conflict; /* the error for a scan of it, if its files have no common type */
 };
 
 struct ipc_file {
@@ -46,7 +47,7 @@ struct ipc_plan {
     int32_t lead; /* the first file with rows, which decides the columns and the index */
     const struct ipc_partition *partitions;
     int32_t npartitions;
-    const struct ipc_column *columns;
+    struct ipc_column *columns;
     int32_t ncolumns;
     int32_t
         labels; /* the column with the labels of rows; -1: each partition's are numbered from 0 */
@@ -71,9 +72,13 @@ struct ipc_source *ipc_source_new(struct ipc_plan *plan, int32_t file) DK_NODISC
 dk_status ipc_file_contents(struct memory *memory, struct ipc_file *file, struct fs_input input,
                             const struct ipc_contents **out, dk_error *err) DK_NODISCARD;
 
+/* Keeps an error for the scans that read the column.   Errors: DK_ENOMEM. */
+dk_status ipc_keep_conflict(struct ipc_plan *plan, struct ipc_column *column,
+                            const dk_error *conflict, dk_error *err) DK_NODISCARD;
+
 /* Compares the logical types of the columns in all files.   (logical_types.c)
- * Errors: DK_EPARSE, DK_ENOMEM. */
-dk_status ipc_check_logical_types(const struct ipc_plan *plan, const dk_warnings *warnings,
+ * Errors: DK_EPARSE (the index has a conflict), DK_ENOMEM. */
+dk_status ipc_check_logical_types(struct ipc_plan *plan, const dk_warnings *warnings,
                                   dk_error *err) DK_NODISCARD;
 
 /* Gives columns of times their wide types, as dk_arrow_options.wide_times says.   (logical_types.c)

@@ -49,6 +49,9 @@ static dk_status find_field(struct ipc_scan *scan, struct shown *shown, dk_error
     const struct ipc_column *column = shown->column;
     const char *path = scan->file->file.path;
     shown->ndictionaries = -1;
+    if (column->conflict)
+        return error_set(err, DK_EPARSE, "%s belongs to files whose types differ: %s", path,
+                         column->conflict);
     if (shown->is_counted || !scan->contents->nrows) /* whose types do not count */
         return DK_OK;
     const struct ipc_field *field =

@@ -37,7 +37,10 @@ dk_status ipc_source_put(const struct source *self, struct writer *out, dk_error
         writer_text(out, plan->columns[i].name);
         writer_u32(out, (uint32_t)plan->columns[i].type);
         writer_u32(out, (uint32_t)plan->columns[i].at);
-        writer_u8(out, plan->columns[i].is_narrow);
+        writer_u8(out,
+                  (uint8_t)(plan->columns[i].is_narrow | (plan->columns[i].conflict != NULL) << 1));
+        if (plan->columns[i].conflict)
+            writer_text(out, plan->columns[i].conflict);
         writer_text(out, plan->columns[i].nested);
     }
     int32_t first = source->file < 0 ? 0 : source->file;
@@ -63,7 +66,10 @@ static dk_status get_columns(struct ipc_plan *plan, struct cursor *in)
         DK_TRY(arena_read_text(&plan->arena, in, &columns[i].name));
         columns[i].type = (dk_type)cursor_u32(in);
         columns[i].at = (int32_t)cursor_u32(in);
-        columns[i].is_narrow = cursor_u8(in) == 1;
+        uint8_t flags = cursor_u8(in);
+        columns[i].is_narrow = flags & 1;
+        if (flags & 2)
+            DK_TRY(arena_read_text(&plan->arena, in, &columns[i].conflict));
         DK_TRY(arena_read_text(&plan->arena, in, &columns[i].nested));
         in->overrun |= columns[i].nested ? type_base(columns[i].type) != DK_TEXT
                                          : columns[i].type == CONTAINER_TYPE;
