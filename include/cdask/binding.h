@@ -30,6 +30,12 @@ DK_API dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index)
  * Errors (carried): DK_EINVAL (it is no series), DK_ENOTSUP (no one column tells). */
 DK_API dk_frame dk_null_origin(dk_frame series);
 
+/* dk_read_json() reads a column of numbers as strings if a string follows the sample. For its
+ * result, this returns the same lines with the sample's types in such columns, so that reading such
+ * a string fails with DK_EPARSE. It opens no file, and returns `frame` itself if there is no such
+ * column. Errors (carried): DK_EINVAL (its rows are not those of dk_read_json()), DK_ENOMEM. */
+DK_API dk_frame dk_with_sampled_numbers(dk_frame frame);
+
 /* Writes a 128-bit hash of the bytes to `out`, as 32 hexadecimal digits and a NUL. It is fast, and
  * not cryptographic. */
 DK_API void dk_digest(const void *data, size_t nbytes, char out[33]);

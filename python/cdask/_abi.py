@@ -732,6 +732,7 @@ functions(
     dk_parts_copy=(dk_status, POINTER(dk_parts), c_void_p, c_size_t),
     dk_part_owner=(dk_value, POINTER(dk_part), c_size_t, c_size_t),
     dk_null_origin=of_frame,
+    dk_with_sampled_numbers=of_frame,
 )
 functions(
     release,

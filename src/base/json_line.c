@@ -211,12 +211,13 @@ static bool put_code(const char **at, const char *end, struct text *out)
 
 bool json_unescape(const struct json_value *value, struct text *out)
 {
-    static const char escaped[] = "\"\\/bfnrt";
-    static const char meant[] = "\"\\/\b\f\n\r\t";
+    static const char meant[256] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
+                                    ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
     const char *at = value->text;
     const char *end = at + value->nbytes;
     while (at < end) {
         const char *plain = at;
+        at = pass_plain(at, end);
         while (at < end && *at != '\\')
             at++;
         text_append(out, plain, (size_t)(at - plain));
@@ -225,9 +226,8 @@ bool json_unescape(const struct json_value *value, struct text *out)
         if (++at == end)
             return false;
         char c = *at++;
-        const char *known = c ? strchr(escaped, c) : NULL;
-        if (known)
-            text_putc(out, meant[known - escaped]);
+        if (meant[(unsigned char)c])
+            text_putc(out, meant[(unsigned char)c]);
         else if (c != 'u' || !put_code(&at, end, out))
             return false;
     }

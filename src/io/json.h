@@ -19,4 +19,8 @@ dk_status json_source_open(struct memory *memory, const dk_warnings *warnings,
                            const char *const *paths, size_t npaths, const dk_json_options *options,
                            struct source **out, dk_error *err) DK_NODISCARD;
 
+/* The source for dk_with_sampled_numbers(). `*out` NULL: it would not differ.   Errors: DK_ENOMEM.
+ */
+dk_status json_source_with_sampled_numbers(struct source *self, struct source **out) DK_NODISCARD;
+
 #endif

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <cdask/binding.h>
 #include <cdask/expressions.h>
 #include <cdask/snapshot.h>
 
@@ -246,6 +247,22 @@ dk_frame dk_read_json(dk_context *dk, dk_names paths, const dk_json_options *opt
                                   &source, &err);
     building_begin(dk);
     return hand_out(status == DK_OK ? frame_of_source(dk, source) : frame_error(dk, &err));
+}
+
+dk_frame dk_with_sampled_numbers(dk_frame frame)
+{
+    NEED_FRAMES(frame);
+    building_begin(frame.dk);
+    if (frame.expression->error)
+        return hand_out(frame);
+    const struct rowset *rows = frame.expression->rows;
+    struct source *narrow = NULL;
+    if (!rows || rows->kind != ROWS_SOURCE || rows->source->type != &json_files)
+        return hand_out(frame_fail(frame.dk, DK_EINVAL,
+                                   "with_sampled_numbers: needs the result of dk_read_json()"));
+    if (json_source_with_sampled_numbers(rows->source, &narrow) != DK_OK)
+        return hand_out(frame_nomem(frame.dk));
+    return hand_out(narrow ? frame_of_source(frame.dk, narrow) : frame);
 }
 
 static dk_status check_pairs(dk_names pairs, const char *what, const char *second, dk_error *err)

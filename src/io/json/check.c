@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "base/thread.h"
+#include "io/json/bytes.h"
 #include "io/json/splitter.h"
 #include "platform/machine.h"
 
@@ -92,6 +93,7 @@ struct checker {
     int32_t *columns; /* those that a value can contradict */
     struct json_value *values;
     struct json_splitter splitter;
+    struct timestamp_cache last_day;
     pthread_t thread;
     dk_status status;
 };
@@ -114,7 +116,9 @@ static bool fits_checked(struct checker *checker, int32_t number, const struct j
         return value->kind == JSON_NULL;
     if (column->nested)
         return json_fits_nested(checked->tree, value, &checker->splitter.name);
-    return is_usual_number(column->type, value) || json_fits(column, value);
+    if (column->type == DK_BOOL)
+        return value->kind == JSON_TRUE || value->kind == JSON_FALSE;
+    return is_usual_number(column->type, value) || json_fits(column, value, &checker->last_day);
 }
 
 /* A store for each line would make the threads take the cache line from each other. */

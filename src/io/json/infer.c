@@ -89,7 +89,7 @@ static void see_number(struct seen *seen, const struct json_value *value, double
     seen->nlate += number > JSON_LEAST_TIME && number < (double)INT64_MAX;
     seen->greatest = number > seen->greatest && !isinf(number) ? number : seen->greatest;
     for (uint32_t i = 0; i < value->nbytes; i++)
-        seen->has_point |= strchr(".eE", value->text[i]) != NULL;
+        seen->has_point |= value->text[i] == '.' || (value->text[i] | 0x20) == 'e';
     if (json_read_int(value, &whole))
         return;
     seen->is_large = true;
@@ -344,19 +344,22 @@ static dk_status see_late_line(void *self, struct json_line *line)
     return has_room ? see_line(self, line) : DK_ENOTSUP;
 }
 
-static void warn_of_late_strings(const struct inference *inference,
-                                 const struct json_column *sampled)
+static void note_late_strings(const struct inference *inference, const struct json_column *sampled)
 {
     const struct json_source *source = inference->source;
     const struct seen *all = inference->columns.data;
     for (size_t i = 0; i < inference->nsampled; i++) {
         size_t nquoted = all[i].ntexts - all[i].nwords;
-        if (sampled[i].type != DK_TEXT && source->columns[i].type == DK_TEXT &&
-            all[i].nnumbers + all[i].nbools > nquoted)
-            warnings_tell(source->files->warnings,
-                          "column '%s' has %s in the sample and other values later, so all are "
-                          "read as strings: convert them, or pass dtype= for it",
-                          all[i].name, dk_type_name(sampled[i].type));
+        if (sampled[i].type == DK_TEXT || source->columns[i].type != DK_TEXT ||
+            all[i].nnumbers + all[i].nbools <= nquoted)
+            continue;
+        if (sampled[i].type == DK_BOOL || sampled[i].type == DK_FLOAT64 ||
+            type_is_integer(sampled[i].type))
+            source->columns[i].numbers = &sampled[i];
+        warnings_tell(source->files->warnings,
+                      "column '%s' has %s in the sample and other values later, so all are "
+                      "read as strings: convert them, or pass dtype= for it",
+                      all[i].name, dk_type_name(sampled[i].type));
     }
 }
 
@@ -396,7 +399,7 @@ static dk_status correct_columns(struct inference *inference, const dk_json_opti
         return DK_OK;
     const struct json_column *sampled = source->columns; /* they stay in the arena */
     DK_TRY(make_columns(source, &inference->columns, inference->nlines, options, err));
-    warn_of_late_strings(inference, sampled);
+    note_late_strings(inference, sampled);
     return DK_OK;
 }
 

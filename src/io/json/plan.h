@@ -4,6 +4,7 @@
 
 #include "base/arena.h"
 #include "base/json_line.h"
+#include "column/kernels/temporal/datetime.h"
 #include "io/csv/cells_logical.h"
 #include "io/csv/input.h"
 #include "io/json.h"
@@ -13,9 +14,10 @@ struct json_column {
     dk_type type;
     int64_t unit_ns; /* of timestamps that are numbers; 0: they are texts */
     int32_t ahead;   /* of timestamps with a zone that was inferred: their UTC offset, in seconds */
-    const char *nested;     /* the name of its nested type; NULL: it is flat */
-    bool is_given;          /* the type is the caller's, and not that of the sample */
-    bool has_sampled_nulls; /* see io/source.h */
+    const char *nested;                /* the name of its nested type; NULL: it is flat */
+    bool is_given;                     /* the type is the caller's, and not that of the sample */
+    bool has_sampled_nulls;            /* see io/source.h */
+    const struct json_column *numbers; /* as the sample has it, before a late string; or NULL */
 };
 
 struct json_source {
@@ -24,7 +26,7 @@ struct json_source {
     struct arena arena;
     struct json_source *whole; /* what it is one file of, and whose columns it uses; NULL: none */
     struct csv_source *files;  /* without columns: files, blocks, and how they are read */
-    const struct json_column *columns;
+    struct json_column *columns;
     int32_t ncolumns;
     struct token token;
 };
@@ -43,7 +45,7 @@ struct json_reader {
 };
 
 /* What csv_float_fast() and json_split() may look at behind a line. */
-#define JSON_SLACK 8
+#define JSON_SLACK 32
 
 /* Opens the file for the lines that begin after `offset` (0: from the first one), up to `end`. */
 dk_status json_reader_open(struct json_reader *reader, const struct csv_source *files,
@@ -84,7 +86,8 @@ bool json_read_float(const struct json_value *value, double *out);
 /* Whether it is a date that begins with the year, or a number of units since 1970. */
 bool json_read_time(const struct json_value *value, int64_t unit_ns, int64_t *out_ns);
 /* Whether a column of bools, numbers or timestamps takes a value that is not null. */
-bool json_fits(const struct json_column *column, const struct json_value *value);
+bool json_fits(const struct json_column *column, const struct json_value *value,
+               struct timestamp_cache *last_day);
 /* Converts the values `values[rows[i] * stride]` (`rows` NULL: all). `*fault` is the first row with
  * a value that is not of the column's type; -1: none.   Errors: DK_ENOMEM. */
 dk_status json_convert(const struct json_column *column, const struct json_value *values,

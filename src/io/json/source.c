@@ -38,6 +38,8 @@ static void make_token(struct json_source *source)
         const int64_t parts[4] = {column->type, column->unit_ns, column->ahead, column->is_given};
         token = token_mix(token, token_of_text(column->name));
         token = column->nested ? token_mix(token, token_of_text(column->nested)) : token;
+        if (column->numbers)
+            token = token_mix(token, token_of(&column->numbers->type, sizeof(dk_type)));
         token = token_mix(token, token_of(parts, sizeof(parts)));
     }
     source->token = token;
@@ -171,6 +173,29 @@ static struct source *split_blocks(struct source *self, int32_t nparts, int64_t 
     if (split)
         make_token(split);
     return split ? &split->source : NULL;
+}
+
+dk_status json_source_with_sampled_numbers(struct source *self, struct source **out)
+{
+    struct json_source *whole = (struct json_source *)self;
+    bool differs = false;
+    *out = NULL;
+    for (int32_t i = 0; i < whole->ncolumns; i++)
+        differs |= whole->columns[i].numbers != NULL;
+    if (!differs)
+        return DK_OK;
+    struct json_source *narrow = source_with_files(whole, csv_source_ref(whole->files));
+    if (!narrow)
+        return DK_ENOMEM;
+    narrow->columns =
+        arena_alloc(&narrow->arena, (size_t)whole->ncolumns * sizeof(*whole->columns));
+    if (!narrow->columns)
+        return hand_over(narrow, DK_ENOMEM, out);
+    for (int32_t i = 0; i < whole->ncolumns; i++)
+        narrow->columns[i] =
+            whole->columns[i].numbers ? *whole->columns[i].numbers : whole->columns[i];
+    make_token(narrow);
+    return hand_over(narrow, DK_OK, out);
 }
 
 /* ---- other processes ---- */

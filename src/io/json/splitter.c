@@ -2,14 +2,15 @@
  * values are compared with those of the last time, and are parsed only if they differ. */
 #include "io/json/splitter.h"
 
-#define EXPECTED_NWORDS 6
+#include "io/json/bytes.h"
 
 /* The bytes up to the next value, such as `, "price": `, and the column of that value. */
 struct json_expected {
-    uint64_t words[EXPECTED_NWORDS];
-    uint64_t last_mask;
-    uint32_t nbytes; /* 0: nothing is expected */
+    char bytes[3 * sizeof(json_bytes)];
+    unsigned last_bits; /* of the bytes that count in the last 16 */
+    uint32_t nbytes;    /* 0: nothing is expected */
     int32_t column;
+    int32_t position; /* of that column among the values */
 };
 
 dk_status json_splitter_init(struct json_splitter *splitter, const struct json_source *source,
@@ -71,22 +72,21 @@ static int32_t find_column(struct json_splitter *splitter, const struct json_val
 }
 
 static void expect_key(struct json_expected *expected, const char *begin,
-                       const struct json_value *value, int32_t column)
+                       const struct json_value *value, int32_t column, int32_t position)
 {
     size_t nbytes = (size_t)(value->text - begin) - (value->kind == JSON_TEXT);
-    if (nbytes > sizeof(expected->words))
+    if (nbytes > sizeof(expected->bytes))
         return;
-    memcpy(expected->words, begin, nbytes);
-    expected->last_mask = UINT64_MAX >> (8 * (7 - (nbytes - 1) % 8));
+    memcpy(expected->bytes, begin, nbytes);
+    expected->last_bits = (2U << (nbytes - 1) % sizeof(json_bytes)) - 1;
     expected->nbytes = (uint32_t)nbytes;
     expected->column = column;
+    expected->position = position;
 }
 
-static inline uint64_t eight_bytes(const char *at)
+static inline unsigned differing_bits(const char *a, const char *b)
 {
-    uint64_t bytes;
-    memcpy(&bytes, at, sizeof(bytes));
-    return bytes;
+    return json_bits((json_bytes)(json_load(a) == json_load(b))) ^ 0xffff;
 }
 
 static inline bool is_expected(const struct json_expected *expected, const char *at,
@@ -94,59 +94,105 @@ static inline bool is_expected(const struct json_expected *expected, const char 
 {
     if (!expected->nbytes || expected->nbytes >= (size_t)(end - at))
         return false;
-    size_t last = (expected->nbytes - 1) / 8;
-    for (size_t i = 0; i < last; i++)
-        if (eight_bytes(at + 8 * i) != expected->words[i])
+    size_t i = 0;
+    for (; i + sizeof(json_bytes) < expected->nbytes; i += sizeof(json_bytes))
+        if (differing_bits(at + i, expected->bytes + i))
             return false;
-    return !((eight_bytes(at + 8 * last) ^ expected->words[last]) & expected->last_mask);
+    return !(differing_bits(at + i, expected->bytes + i) & expected->last_bits);
 }
 
 /* ---- values ---- */
 
-/* Its lowest bit that is set is the high bit of the first such byte. */
-static inline uint64_t find_byte(uint64_t bytes, unsigned wanted)
+/* Whether an odd number of backslashes precede a quote. The opening quote ends the search. */
+static bool is_escaped(const char *quote)
 {
-    uint64_t differences = bytes ^ (JSON_EACH_BYTE * wanted);
-    return (differences - JSON_EACH_BYTE) & ~differences & (JSON_EACH_BYTE * 0x80);
+    const char *at = quote;
+    while (at[-1] == '\\')
+        at--;
+    return (quote - at) % 2 != 0;
+}
+
+/* memchr() has the widest vectors of the machine. `out` NULL: the value is not wanted. */
+static const char *take_long_string(const char *begin, const char *end, struct json_value *out)
+{
+    const char *quote = memchr(begin, '"', (size_t)(end - begin));
+    while (quote && is_escaped(quote))
+        quote = memchr(quote + 1, '"', (size_t)(end - quote - 1));
+    if (!quote)
+        return NULL;
+    uint32_t nbytes = (uint32_t)(quote - begin);
+    if (out)
+        *out = (struct json_value){begin, nbytes, JSON_TEXT, memchr(begin, '\\', nbytes) != NULL};
+    return quote + 1;
+}
+
+/* The bits of the next 32 bytes that are `wanted`. */
+static inline unsigned find_byte(const char *at, signed char wanted)
+{
+    return json_bits((json_bytes)(json_load(at) == wanted)) |
+           json_bits((json_bytes)(json_load(at + sizeof(json_bytes)) == wanted)) << 16;
 }
 
 /* `begin` is after the opening quote. */
-static inline const char *take_simple_string(const char *begin, const char *end,
-                                             struct json_value *out)
+static inline const char *take_string(const char *begin, const char *end, struct json_value *out)
 {
-    uint64_t escapes = 0;
-    for (const char *at = begin; at < end; at += 8) {
-        uint64_t bytes = eight_bytes(at), quotes = find_byte(bytes, '"');
-        escapes |= find_byte(bytes, '\\') & (quotes ^ (quotes - 1));
-        if (!quotes)
+    unsigned quotes = find_byte(begin, '"');
+    const char *quote = quotes ? begin + __builtin_ctz(quotes) : end;
+    if (quote >= end || quote[-1] == '\\')
+        return take_long_string(begin, end, out);
+    if (out)
+        *out = (struct json_value){begin, (uint32_t)(quote - begin), JSON_TEXT,
+                                   (find_byte(begin, '\\') & (quotes ^ (quotes - 1))) != 0};
+    return quote + 1;
+}
+
+/* The position after the bracket that closes the one at `at`; NULL: there is none. */
+static const char *skip_nested(const char *at, const char *end)
+{
+    for (int64_t depth = 0; at && at < end;) {
+        json_bytes bytes = json_load(at), braces = bytes | ('{' - '[');
+        unsigned marks =
+            json_bits((json_bytes)((bytes == '"') | (braces == '{') | (braces == '}')));
+        at += marks ? (size_t)__builtin_ctz(marks) : sizeof(bytes);
+        if (!marks || at >= end)
             continue;
-        at += __builtin_ctzll(quotes) / 8;
-        *out = (struct json_value){begin, (uint32_t)(at - begin), JSON_TEXT, escapes != 0};
-        return at < end && at[-1] != '\\' ? at + 1 : NULL;
+        char mark = *at++;
+        if (mark == '"')
+            at = take_string(at, end, NULL);
+        else if (mark == '{' || mark == '[')
+            depth++;
+        else if (--depth == 0)
+            return at;
     }
     return NULL;
 }
 
-/* Takes a string without an escaped quote, a number without an exponent, or a literal. Returns the
- * position after it; NULL: the value has another form. */
+/* Takes a value, unless it has an exponent or blanks around it. Returns the position after it;
+ * NULL: the value has another form. */
 static inline const char *take_simple_value(const char *at, const char *end, struct json_value *out)
 {
+    static const char bool_endings[2][8] = {"true", "alse"};
     const char *after = NULL;
     enum json_kind kind = JSON_NUMBER;
     if (*at == '"')
-        return take_simple_string(at + 1, end, out);
+        return take_string(at + 1, end, out);
+    int is_false = *at == 'f'; /* no branch could predict it */
     if (*at == '-' || (*at >= '0' && *at <= '9')) {
         after = json_skip_up_to_nine(at, end, '-');
-    } else if (memcmp(at, "null", 4) == 0 || memcmp(at, "true", 4) == 0) {
-        kind = *at == 'n' ? JSON_NULL : JSON_TRUE;
+    } else if (memcmp(at + is_false, bool_endings[is_false], 4) == 0) {
+        kind = (enum json_kind)(JSON_TRUE + is_false);
+        after = at + 4 + is_false;
+    } else if (memcmp(at, "null", 4) == 0) {
+        kind = JSON_NULL;
         after = at + 4;
-    } else if (memcmp(at, "false", 5) == 0) {
-        kind = JSON_FALSE;
-        after = at + 5;
+    } else if (*at == '{' || *at == '[') {
+        kind = JSON_NESTED;
+        after = skip_nested(at, end);
     }
     if (!after || after >= end || (*after != ',' && *after != '}'))
         return NULL;
-    *out = (struct json_value){at, (uint32_t)(after - at), (uint8_t)kind, false};
+    if (out)
+        *out = (struct json_value){at, (uint32_t)(after - at), (uint8_t)kind, false};
     return after;
 }
 
@@ -156,12 +202,11 @@ static int32_t take_expected(const struct json_splitter *splitter, struct json_l
                              int32_t next, struct json_value *values)
 {
     const char *at = line->at, *end = line->end;
-    struct json_value unwanted;
     while (is_expected(&splitter->expected[next], at, end)) {
         const struct json_expected *expected = &splitter->expected[next];
-        int32_t position = splitter->positions[expected->column];
-        const char *after = take_simple_value(at + expected->nbytes, end,
-                                              position < 0 ? &unwanted : &values[position]);
+        int32_t position = expected->position;
+        const char *after =
+            take_simple_value(at + expected->nbytes, end, position < 0 ? NULL : &values[position]);
         if (!after)
             break;
         at = after;
@@ -193,7 +238,8 @@ dk_status json_split(struct json_splitter *splitter, struct json_line *line,
             continue;
         }
         if (can_expect)
-            expect_key(&splitter->expected[next], begin, &value, column);
+            expect_key(&splitter->expected[next], begin, &value, column,
+                       splitter->positions[column]);
         if (splitter->positions[column] >= 0)
             values[splitter->positions[column]] = value;
         next = column + 1;

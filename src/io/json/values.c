@@ -2,19 +2,22 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/plain.h"
 #include "base/utf8.h"
 #include "column/kernels/temporal/date_text.h"
 #include "column/logical/types.h"
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
+#include "io/json/bytes.h"
 #include "io/json/logical.h"
 
 /* Numbers are at most that long where they are looked at closely. */
-#define NUMBER_NBYTES_MAX 800
+#define NUMBER_NBYTES_MAX  800
+#define ISO_SECONDS_NBYTES 19
 
 /* ---- numbers ---- */
 
-/* Texts are numbers with blanks around them, too. Words such as "inf" are none. */
+/* Texts are numbers with blanks around them, too. */
 static bool find_number(const struct json_value *value, const char **begin, const char **end)
 {
     const char *at = value->text;
@@ -64,7 +67,7 @@ bool json_read_uint(const struct json_value *value, uint64_t *out)
            (!is_negative || *out == 0);
 }
 
-bool json_read_int(const struct json_value *value, int64_t *out)
+static bool read_any_int(const struct json_value *value, int64_t *out)
 {
     const char *begin, *end;
     bool is_negative = false;
@@ -79,23 +82,50 @@ bool json_read_int(const struct json_value *value, int64_t *out)
     return true;
 }
 
-/* As Python writes it. No other word is a number. */
-static bool read_infinity(const struct json_value *value, double *out)
+/* An unquoted integer of up to 16 digits, eight at a time. */
+static inline bool read_short_int(const struct json_value *value, int64_t *out)
 {
-    bool is_negative = value->nbytes && *value->text == '-';
-    *out = is_negative ? -(double)INFINITY : (double)INFINITY;
-    return value->kind == JSON_NUMBER && value->nbytes == 8u + is_negative &&
-           memcmp(value->text + is_negative, "Infinity", 8) == 0;
+    if (value->kind != JSON_NUMBER)
+        return false;
+    bool is_negative = *value->text == '-';
+    const char *digits = value->text + is_negative;
+    size_t count = value->nbytes - is_negative, nhigh = count > 8 ? count - 8 : 0;
+    if (count - 1 >= 16)
+        return false;
+    uint64_t high = nhigh ? csv_digit_values(digits, nhigh) : 0;
+    uint64_t low = csv_digit_values(digits + nhigh, count - nhigh);
+    uint64_t size = csv_eight_digits(high) * csv_int_powers[8] + csv_eight_digits(low);
+    *out = (int64_t)(is_negative ? 0 - size : size);
+    return csv_are_digits(high) && csv_are_digits(low);
+}
+
+bool json_read_int(const struct json_value *value, int64_t *out)
+{
+    return read_short_int(value, out) || read_any_int(value, out);
+}
+
+/* Infinity as Python writes it, and in quotes the words that its float() takes, as for pandas. */
+static bool read_not_finite(const char *begin, const char *end, bool is_quoted, double *out)
+{
+    const char *word = begin + (*begin == '-' || *begin == '+');
+    size_t nbytes = (size_t)(end - word);
+    *out = *begin == '-' ? -(double)INFINITY : (double)INFINITY;
+    if (!is_quoted)
+        return nbytes == 8 && memcmp(word, "Infinity", 8) == 0;
+    if (plain_same_n(word, nbytes, "inf") || plain_same_n(word, nbytes, "infinity"))
+        return true;
+    *out = (double)NAN;
+    return plain_same_n(word, nbytes, "nan");
 }
 
 bool json_read_float(const struct json_value *value, double *out)
 {
-    const char *begin, *end;
+    const char *begin = NULL, *end = NULL;
     *out = value->kind == JSON_TRUE;
     if (value->kind == JSON_TRUE || value->kind == JSON_FALSE)
         return true;
     if (!find_number(value, &begin, &end))
-        return read_infinity(value, out);
+        return begin != end && read_not_finite(begin, end, value->kind == JSON_TEXT, out);
     return csv_float_fast(begin, end, '.', out) || float_parse(begin, end, out);
 }
 
@@ -124,38 +154,66 @@ bool json_read_time(const struct json_value *value, int64_t unit_ns, int64_t *ou
 
 /* ---- columns ---- */
 
-/* What is no text stands as it is written: 1.50, true, {"a": 1}. */
-static dk_status append_text(const struct json_value *value, struct text *scratch, struct vec *out,
-                             bool *is_sound)
+/* Copies a value, and up to 16 bytes more. Returns whether the value is ASCII. */
+static inline bool copy_ascii(const struct json_value *value, char *to)
 {
-    const char *bytes = value->text;
-    size_t nbytes = value->nbytes;
-    *is_sound = text_is_utf8(bytes, nbytes);
-    if (value->has_escapes) {
-        scratch->length = 0;
-        *is_sound = *is_sound && json_unescape(value, scratch);
-        bytes = scratch->length ? scratch->data : "";
-        nbytes = scratch->length;
+    const char *from = value->text;
+    json_bytes all = {0};
+    size_t left = value->nbytes;
+    for (; left > sizeof(all); left -= sizeof(all), from += sizeof(all), to += sizeof(all)) {
+        all |= json_load(from);
+        memcpy(to, from, sizeof(all));
     }
-    if (scratch->failed)
-        return DK_ENOMEM;
-    return *is_sound ? vec_append_text(out, bytes, nbytes) : vec_append_null(out);
+    memcpy(to, from, sizeof(all));
+    return !(json_bits(all) | (json_bits(json_load(from)) & ((1U << left) - 1)));
+}
+
+/* Appends to the reserved bytes. What is no text stands as it is written: 1.50, true, {"a": 1}. */
+static inline bool put_text(const struct json_value *value, struct text *scratch, struct vec *out)
+{
+    char *to = (char *)out->data + out->pool_nbytes;
+    if (!copy_ascii(value, to) && !text_is_utf8(value->text, value->nbytes))
+        return false;
+    if (!value->has_escapes) {
+        out->pool_nbytes += value->nbytes;
+        return true;
+    }
+    scratch->length = 0;
+    if (!json_unescape(value, scratch) || scratch->failed)
+        return false;
+    memcpy(to, scratch->data, scratch->length);
+    out->pool_nbytes += scratch->length;
+    return true;
+}
+
+/* No value grows when its escapes are replaced. */
+static dk_status reserve_texts(const struct json_value *values, size_t stride, const int32_t *rows,
+                               int64_t nrows, struct vec *out)
+{
+    size_t nbytes = sizeof(json_bytes);
+    for (int64_t i = 0; i < nrows; i++) {
+        const struct json_value *value = &values[(size_t)(rows ? rows[i] : i) * stride];
+        nbytes += value->kind == JSON_NULL ? 0 : value->nbytes;
+    }
+    DK_TRY(vec_reset(out, nrows));
+    return vec_reserve_text(out, nbytes);
 }
 
 static dk_status convert_texts(const struct json_value *values, size_t stride, const int32_t *rows,
                                int64_t nrows, struct vec *out, int64_t *fault)
 {
     struct text scratch;
+    DK_TRY(reserve_texts(values, stride, rows, nrows, out));
     text_init(&scratch, out->memory);
-    dk_status status = vec_reset(out, 0);
-    for (int64_t i = 0; i < nrows && status == DK_OK && *fault < 0; i++) {
+    for (int64_t i = 0; i < nrows; i++) {
         const struct json_value *value = &values[(size_t)(rows ? rows[i] : i) * stride];
-        bool is_sound = true;
-        status = value->kind == JSON_NULL ? vec_append_null(out)
-                                          : append_text(value, &scratch, out, &is_sound);
-        if (!is_sound)
+        if (value->kind == JSON_NULL)
+            vec_set_null(out, i);
+        else if (!put_text(value, &scratch, out) && *fault < 0)
             *fault = i;
+        out->offsets[++out->nrows] = (int64_t)out->pool_nbytes;
     }
+    dk_status status = scratch.failed ? DK_ENOMEM : DK_OK;
     text_deinit(&scratch);
     return status;
 }
@@ -177,6 +235,29 @@ static bool fits_column(const struct json_column *column, const struct json_valu
     return !has_offset || (column->is_given && !ahead);
 }
 
+/* Constant divisors become multiplications. */
+static inline bool is_whole_unit(int64_t ns, dk_type type)
+{
+    int64_t unit_ns = type_unit_ns(type);
+    return unit_ns == 1 || (ns % 1000 == 0 && (unit_ns == 1000 || ns % unit_ns == 0));
+}
+
+/* ISO 8601 with seconds, and with "Z" for a column in UTC. False: it may still fit otherwise. */
+static inline bool convert_iso_time(const struct json_column *column,
+                                    const struct json_value *value,
+                                    struct timestamp_cache *last_day, int64_t *ns)
+{
+    if (value->kind != JSON_TEXT || value->nbytes < ISO_SECONDS_NBYTES || column->ahead)
+        return false;
+    bool is_utc = value->text[value->nbytes - 1] == 'Z';
+    size_t nbytes = value->nbytes - is_utc;
+    char sign = value->text[nbytes - strlen("+00:00")];
+    return is_utc == (type_zone(column->type) != 0) && sign != '+' && sign != '-' &&
+           plain_is_digit(value->text[nbytes - 1]) &&
+           timestamp_parse_cached(last_day, value->text, nbytes, ns) &&
+           is_whole_unit(*ns, column->type);
+}
+
 static bool convert_value(const struct json_column *column, const struct json_value *value,
                           void *data, int64_t i)
 {
@@ -196,19 +277,35 @@ static bool convert_value(const struct json_column *column, const struct json_va
     }
 }
 
-bool json_fits(const struct json_column *column, const struct json_value *value)
+/* The usual values, inline. False: convert_value() decides. */
+static inline bool convert_usual(const struct json_column *column, const struct json_value *value,
+                                 struct timestamp_cache *last_day, void *data, int64_t i)
+{
+    if (column->type == DK_INT64)
+        return read_short_int(value, &((int64_t *)data)[i]);
+    if (column->type == DK_FLOAT64)
+        return value->kind == JSON_NUMBER &&
+               csv_float_fast(value->text, value->text + value->nbytes, '.', &((double *)data)[i]);
+    return type_base(column->type) == DK_TIMESTAMP &&
+           convert_iso_time(column, value, last_day, &((int64_t *)data)[i]);
+}
+
+bool json_fits(const struct json_column *column, const struct json_value *value,
+               struct timestamp_cache *last_day)
 {
     union {
         int64_t integer;
         double real;
     } converted;
-    return convert_value(column, value, &converted, 0);
+    return convert_usual(column, value, last_day, &converted, 0) ||
+           convert_value(column, value, &converted, 0);
 }
 
 dk_status json_convert(const struct json_column *column, const struct json_value *values,
                        size_t stride, const int32_t *rows, int64_t nrows, struct vec *out,
                        int64_t *fault)
 {
+    struct timestamp_cache last_day = {0};
     *fault = -1;
     if (csv_is_converted(column->type))
         return json_convert_logical(column, values, stride, rows, nrows, out, fault);
@@ -217,6 +314,8 @@ dk_status json_convert(const struct json_column *column, const struct json_value
     DK_TRY(vec_reset(out, nrows));
     for (int64_t i = 0; i < nrows; i++) {
         const struct json_value *value = &values[(size_t)(rows ? rows[i] : i) * stride];
+        if (convert_usual(column, value, &last_day, out->data, i))
+            continue;
         if (value->kind == JSON_NULL) {
             memset((char *)out->data + (size_t)i * type_nbytes(out->type), 0,
                    type_nbytes(out->type));

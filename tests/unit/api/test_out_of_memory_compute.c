@@ -1,4 +1,6 @@
 /* Every allocation fails once of reading files and of computing. */
+#include <cdask/binding.h>
+
 #include "out_of_memory.h"
 
 static dk_status spread(dk_context *dk, struct trial *trial, const char *scheduler)
@@ -74,7 +76,8 @@ static dk_status reading_json(dk_context *dk, struct trial *trial)
     snprintf(path, sizeof path, "%s/lines.json", trial->days.folder);
     write_file(path, "{\"a\": 1, \"t\": \"x\\u00e4\", \"date\": \"2024-01-01\"}\n"
                      "{\"t\": [2], \"a\": null, \"b\\n\": 1.5}\n");
-    dk_status status = compute_rows(dk_read_json(dk, (dk_names){paths, 1}, &options), 2);
+    dk_frame lines = dk_read_json(dk, (dk_names){paths, 1}, &options);
+    dk_status status = compute_rows(dk_with_sampled_numbers(lines), 2);
     unlink(path);
     return status;
 }
