@@ -8,7 +8,9 @@ from decimal import Decimal
 
 import numpy as np
 import pandas as pd
+import pyarrow as pa
 import pytest
+from pyarrow import parquet
 
 import cdask.dataframe as dd
 from cdask import delayed
@@ -34,6 +36,7 @@ def lines_of(usual, late, count=NUSUAL):
     ({"a": 1}, {"a": 2, "b": 5}), ({}, {"b": "x", "a": 1.5}), ({"a": 1}, {"a": 1.5}), ({"a": 1}, {"a": 1e-7}),
     ({"a": None}, {"a": "hot"}), ({"a": 1}, {"a": 2**63}), ({"a": "12"}, {"a": "12b"}), ({"a": True}, {"a": 7}),
     ({"a": 1, "b": 1}, {"a": 2.0, "b": 0.5}), ({"sent_at": None}, {"sent_at": 1700000000}),
+    ({"a": 1, "b": 0.5, "c": "NaN"}, {"a": "NaN", "b": "-Infinity", "c": 2}), ({"a": "nan"}, {"a": "nanny"}),
     ({"sent_at": None}, {"sent_at": "2024-03-01"}), ({"date": "2024-03-01"}, {"date": "unknown"})], ids=str)
 def test_late_json_keys_and_types(tmp_path, name, usual, late):
     text = lines_of(usual, late)
@@ -61,6 +64,18 @@ def test_numbers_become_strings_only_when_a_late_string_is_read(tmp_path, is_clu
             assert df.a.value_counts().compute().to_dict() == {"1": NUSUAL + 3, "hot": 1}
 
 
+def test_late_strings_in_a_column_of_nulls_are_no_guess(tmp_path):
+    (tmp_path / "a.json").write_bytes(lines_of({"a": 1, "b": None}, {"a": "hot", "b": "x"}))
+    df = dd.read_json(tmp_path / "a.json")
+    assert df.b.str.upper().dropna().compute().tolist() == ["X"] and df.a.dtype == "int64"
+
+
+def test_json_integers_of_each_length(tmp_path):
+    values = [sign * int("9182736450918273645"[:count]) for count in range(1, 20) for sign in (1, -1)]
+    (tmp_path / "a.json").write_text("\n".join(json.dumps({"a": one}) for one in values))
+    assert dd.read_json(tmp_path / "a.json").a.compute().tolist() == values
+
+
 def test_late_keys_are_bounded(tmp_path):
     (tmp_path / "a.json").write_bytes(lines_of({}, {}) + "".join(f'{{"id {i}": 1}}\n' for i in range(1100)).encode())
     with pytest.warns(UserWarning, match="'id 1024' is left out"):
@@ -81,6 +96,45 @@ def test_late_fraction_in_json_that_pandas_reads(tmp_path, options):
         (tmp_path / f"{number}.json").write_text(json.dumps({"a": 1.5 if number == 1 else 1, "b": 1.0}))
     found = dd.read_json(tmp_path / "*.json", **options).compute()
     assert found.a.tolist() == [1, 1.5, 1, 1, 1] and found.b.dtype == "int64"
+
+
+UNEVEN = [{"a": 1, "b": None, "ok": True}, {"z": "é", "a": 2}, {"y": 7}, {"a": 1.5, "b": "x", "ok": False}]
+
+
+def write_uneven(folder):
+    lines = [json.dumps(row) + "\n" for row in UNEVEN]
+    for number, line in enumerate(lines):
+        (folder / f"{number}.json").write_text(line)
+    (folder / "all").write_text("".join(lines))
+
+
+def assert_uneven(found, labels=("a", "b", "ok", "z", "y")):
+    assert [(label, values_of(found[label])) for label in found] == [(one, [row.get(one) for row in UNEVEN]) for one in labels]
+
+
+@pytest.mark.parametrize("options", [{"dtype": False}, {"convert_dates": False}, {"encoding": "latin-1"},
+                                     {"dtype_backend": "pyarrow"}, {"dtype_backend": "numpy_nullable"}], ids=str)
+def test_late_keys_and_types_in_json_that_pandas_reads(tmp_path, options):
+    write_uneven(tmp_path)
+    assert_uneven(dd.read_json(tmp_path / "*.json", **options).compute())
+    assert dd.read_json(tmp_path / "*.json", **options).a.sum().compute() == 4.5
+    if "encoding" not in options:
+        assert_uneven(dd.read_json(tmp_path / "all", blocksize=12, **options).compute())
+
+
+def test_nulls_in_the_first_json_file_that_pandas_reads(tmp_path):
+    (tmp_path / "0.json").write_text('{"a": true, "b": [1]}\n{"a": null, "b": null}')
+    (tmp_path / "1.json").write_text('{"a": false, "b": []}')
+    found = dd.read_json(tmp_path / "*.json", convert_dates=False).compute()
+    assert found.a.dtype == "float64" and values_of(found.a) == [1, None, 0]
+    assert found.b.tolist() == [[1], None, []]
+
+
+def test_uneven_json_that_pandas_reads_is_declared_or_written(tmp_path):
+    write_uneven(tmp_path)
+    assert_uneven(dd.read_json(tmp_path / "*.json", dtype=False, meta={"y": "float64", "a": "float64"}).compute(), "ya")
+    dd.read_json(tmp_path / "*.json", dtype=False).to_parquet(tmp_path / "out")
+    assert_uneven(pd.read_parquet(tmp_path / "out"))
 
 
 def test_a_late_damaged_line_fails_only_when_it_is_read(tmp_path):
@@ -106,7 +160,8 @@ def test_beyond_the_checked_json_files(tmp_path):
 def test_json_lines_that_differ_from_the_line_before(tmp_path):
     draw = random.Random(0)
     names = ["a", "ab", "é", "seven77", "long" * 20]
-    values = [None, True, False, 0, -12345678, 1.5, 1e-9, "", "x,}", 'a"b', "é" * 9, "a\\", "a\nb", [1]]
+    values = [None, True, False, 0, -12345678, 1.5, 1e-9, "", "x,}", 'a"b', "é" * 9, "a\\", "a\nb", [1],
+              [["]}\\"]], [{}], [10**40], *("x" * count + end for count in (15, 31, 40) for end in ("", "é", '"', "\\"))]
     rows = [{name: draw.choice(values) for name in (names if draw.random() < 0.7 else draw.sample(names, draw.randrange(5)))}
             for _ in range(3000)]
     forms = [(", ", ": ")] * 5 + [(",", ":"), (" , ", ":  ")]
@@ -133,6 +188,52 @@ def test_parquet_column_that_is_empty_in_one_file(tmp_path, values, guessed, ord
     df = dd.read_parquet(tmp_path)
     assert values_of(df.a.compute()) == [values[0], None][::order]
     assert df.a.count().compute() == 1 == len(df[df.a.isna()])
+
+
+def write_arrays(folder, *columns, **options):
+    for number, column in enumerate(columns):
+        parquet.write_table(pa.table({"a": column}), folder / f"{number}.parquet", **options)
+
+
+FLOAT_LISTS = pa.list_(pa.float64())
+
+
+@pytest.mark.parametrize("has_statistics", [True, False])
+@pytest.mark.parametrize(("value", "empty", "guessed"), [
+    ("x", None, "float64"), ("x", np.nan, "float64"), (True, np.nan, "float32"), (datetime.datetime(2024, 3, 1), None, "string"),
+    ("x", None, "bool"), (["x"], np.nan, "float64"), ("x", None, FLOAT_LISTS), ({"x": 1}, None, FLOAT_LISTS),
+    (["x"], [], FLOAT_LISTS), (["x"], [None], FLOAT_LISTS), ([{"x": 1}], [], FLOAT_LISTS),
+    ({"x": "s", "y": 1}, {"x": None, "y": 2}, pa.struct({"x": pa.float64(), "y": pa.int64()}))], ids=str)
+def test_parquet_column_that_only_its_pages_show_empty(tmp_path, value, empty, guessed, has_statistics):
+    for order in (1, -1):
+        write_arrays(tmp_path, *[[value], pa.array([empty] * 3, guessed)][::order], write_statistics=has_statistics,
+                     row_group_size=2)
+        assert values_of(dd.read_parquet(tmp_path).a.compute()) == values_of([value, *[empty] * 3])[::order]
+
+
+@pytest.mark.parametrize("row_group_size", [None, 9000])
+@pytest.mark.parametrize(("value", "empty", "late"), [("x", None, 1), ("x", np.nan, 1.5), (["x"], [], [np.nan]), ("x", None, [])],
+                         ids=str)
+def test_one_late_parquet_value_is_a_conflict(tmp_path, value, empty, late, row_group_size):
+    column = pa.array([empty] * 20_000 + [late])
+    write_arrays(tmp_path, [value], column[:1], column, write_statistics=False, row_group_size=row_group_size)
+    with pytest.raises((ValueError, TypeError, NotImplementedError), match=r"[12].parquet: column 'a'"):
+        dd.read_parquet(tmp_path).compute()
+
+
+def write_feather(folder, *columns):
+    for number, column in enumerate(columns):
+        pd.DataFrame({"n": 1, "a": column}).to_feather(folder / f"{number}.feather")
+
+
+@pytest.mark.parametrize("other", [["x"], pd.period_range("2024-01", periods=1, freq="M")], ids=["str", "period"])
+def test_feather_conflict_is_an_error_only_where_it_is_read(tmp_path, other):
+    write_feather(tmp_path, [1], other)
+    df = dd.read_feather(tmp_path)
+    assert df.n.sum().compute() == len(df) == len(dd.read_feather(tmp_path, columns=["n"]).compute()) == 2
+    for read in (df.compute, df.a.count().compute, df[df.a > 5].n.compute, lambda: dd.read_feather(tmp_path, index="a")):
+        with pytest.raises(ValueError, match="1.feather: column 'a' has .* one by one"):
+            read()
 
 
 @pytest.mark.parametrize("other", [["x"], pd.period_range("2024-01", periods=1, freq="M")], ids=["str", "period"])
@@ -174,6 +275,13 @@ def test_on_a_cluster(tmp_path):
             assert values_of(run(dd.to_datetime(dd.from_pandas(column, npartitions=2), errors="coerce"))) == want
         write_parquet(tmp_path, ["x"], [np.nan])
         assert values_of(dd.read_parquet(tmp_path).a.compute()) == ["x", None]
+        write_arrays(tmp_path, pa.array([[]], FLOAT_LISTS), [["x"]])
+        assert values_of(dd.read_parquet(tmp_path).a.compute()) == [[], ["x"]]
+        write_uneven(tmp_path)
+        assert_uneven(dd.read_json(tmp_path / "*.json", dtype=False).compute())
+        write_feather(tmp_path, [1], pd.period_range("2024-01", periods=1, freq="M"))
+        with pytest.raises(ValueError, match="1.feather: column 'a' has period"):
+            dd.read_feather(tmp_path / "*.feather").compute()
         write_parquet(tmp_path, [True], [2])
         with pytest.raises(ValueError, match="1.parquet: column 'a' has int64"):
             dd.read_parquet(tmp_path).compute()

@@ -18,19 +18,19 @@ from ..._binding._warnings import Told, advise, tell_of_data
 from ..._computing._replay import recorded
 from ..._conversion import _logical
 from ..._native_misfits import NativeMisfit, has_failed
-from ..._support._pandas_versions import is_str
 from .._calls._arguments import name_list
 from .._expression._kinds import new_frame
 from .._functions._dispatch import dispatch
 from .._functions._guesses import Correction
 from .._functions._meta import as_meta
-from ._by_files import from_parts, lines_between, nbytes, read_files, with_path
+from ._by_files import from_parts, lines_between, nbytes, read_files, reading, with_path
 from ._csv import column_types
 from ._csv_files import compression_name
 from ._file_systems import with_storage
 from ._listing import list_files
 from ._storage import is_url, pinned, read_by, size_of
-from ._text_types import given_for, kind_of_dates, with_parsed_unit, with_wide_dates
+from ._text_types import kind_of_dates, with_parsed_unit, with_wide_dates
+from ._uneven_parts import from_uneven_parts
 
 if TYPE_CHECKING:
     from .._frames import DataFrame
@@ -42,7 +42,6 @@ ACCEPTED: dict[str, tuple[Any, ...]] = {
     "path_converter": (None,), "convert_dates": (True,), "keep_default_dates": (True,), "convert_axes": (None, True),
     "precise_float": (False, True), "date_unit": (None,), "typ": ("frame",)}
 OF_PANDAS = set(inspect.signature(pd.read_json).parameters) - {"path_or_buf", "chunksize"}
-LEAST_CHECKED_SAMPLE = 2**20  # with a smaller one, the library checks no further lines
 
 
 def refuse_other_format(path: str) -> None:
@@ -91,26 +90,17 @@ def read_block(block: tuple[str, int, int], function: Callable[..., Any], column
     return with_path(function(io.BytesIO(lines_between(*block)), **options), block[0], column, converter)
 
 
-def blocks_of(paths: Any, blocksize: int) -> list[tuple[str, int, int]]:
+def blocks_of(files: list[str], blocksize: int) -> list[tuple[str, int, int]]:
     """Parts of files, each with its path, its beginning and its end."""
-    sizes = [(path, size_of(path)) for path in map(pinned, list_files(paths))]
+    sizes = [(path, size_of(path)) for path in map(pinned, files)]
     return [(path, start, min(start + blocksize, size)) for path, size in sizes for start in range(0, max(size, 1), blocksize)]
 
 
-def with_late_fractions(example: Any, paths: Any, options: dict[str, Any]) -> Any:
-    """The first rows that pandas has read, with floats in place of integers where the library finds a fraction in other lines."""
-    given = options.get("dtype")
-    integers = [name for name, dtype in example.dtypes.items()
-                if dtype == "int64" and (isinstance(given, bool) or given_for(given, name) is None)]
-    if not integers:
-        return example
-    try:
-        rows = read_natively(paths, _abi.dk_json_options(), None, None)
-        floats = [name for name in integers if name in rows.columns and rows[name].dtype == "float64"]
-        has_fraction = (rows[floats] % 1 > 0).any().compute() if floats else {}  # pandas reads 1.0 as an integer
-    except (ValueError, OSError, NotImplementedError):  # only pandas can read these files
-        return example
-    return example.astype({name: "float64" for name in floats if has_fraction[name]})
+def read_declared(part: Any, read: Callable[..., Any], columns: pd.Index, **options: Any) -> Any:
+    """The columns of `meta`, whichever keys a part has. A `meta` with as many names, of which none is a key, renames them."""
+    rows = read(part, **options)
+    is_renamed = len(rows.columns) == len(columns) and not rows.columns.isin(columns).any()
+    return rows if is_renamed else rows.reindex(columns=columns)
 
 
 def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any, wide_times: bool) -> Any:
@@ -122,29 +112,32 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
     options.setdefault("encoding_errors", options.pop("errors", "strict"))
     is_cut = (blocksize is not None and options["lines"] and engine in ACCEPTED["engine"]
               and options.get("encoding") in ACCEPTED["encoding"] and options.get("compression") in (None, "infer"))
-    is_inferred = (meta is None and options["lines"] and engine in ACCEPTED["engine"] and "nrows" not in options
-                   and options.get("typ", "frame") == "frame")
-    if is_cut and not any(path.endswith(COMPRESSED) for path in list_files(paths)):
-        blocks = blocks_of(paths, size_of_blocks(blocksize))
-        firsts = [block for block in blocks if not block[1]]
-        if meta is None and column:  # types come from the first, the middle and the last file, as in the library
-            samples = dict.fromkeys((firsts[0], firsts[len(firsts) // 2], firsts[-1]))
-            meta = pd.concat([read_block(one, pd.read_json, column, converter, options) for one in samples])
-            meta = meta.astype({column: "category"})
-        if is_inferred and len(blocks) > 1:
-            first = read_block(blocks[0], pd.read_json, column, converter, options) if meta is None else meta
-            meta = with_late_fractions(first, paths, options)
-        return from_parts(read_block, blocks, meta, files=[path for path, *_ in blocks], function=pd.read_json, column=column,
-                          converter=converter, options=options, wide_times=wide_times)
+    arguments = {"function": engine if callable(engine) else pd.read_json, "column": column, "converter": converter,
+                 "options": options}
+    files = list_files(paths)
+    is_cut = is_cut and not any(path.endswith(COMPRESSED) for path in files)
     if blocksize is not None and not options["lines"]:
         raise ValueError("read_json: blocksize applies only to JSON lines: leave it out to get one partition per file")
-    if blocksize is not None:
+    if blocksize is not None and not is_cut:
         advise("read_json: with these options each file is one partition, whatever blocksize says: leave it out, or "
                "repartition() the result")
-    if is_inferred and len(files := list_files(paths)) > 1:
-        meta = with_late_fractions(read_whole(files[0], pd.read_json, column, converter, options), paths, options)
-    return read_files(read_whole, paths, meta, function=engine if callable(engine) else pd.read_json,
-                      column=column, converter=converter, options=options, wide_times=wide_times)
+    read: Callable[..., Any] = read_block if is_cut else read_whole
+    parts: list[Any] = blocks_of(files, size_of_blocks(blocksize)) if is_cut else files
+    files = [path for path, *_ in parts] if is_cut else files
+    has_records = options["orient"] == "records" and options.get("typ", "frame") == "frame" and engine in ACCEPTED["engine"]
+    if has_records and meta is not None:
+        read, arguments = read_declared, {**arguments, "read": read, "columns": as_meta(meta).columns}
+    elif has_records and len(parts) > 1:
+        if is_cut and column:  # types come from the first, the middle and the last file, as in the library
+            firsts = [block for block in parts if not block[1]]
+            samples = dict.fromkeys((firsts[0], firsts[len(firsts) // 2], firsts[-1]))
+            first = pd.concat([read(one, **arguments) for one in samples]).astype({column: "category"})
+        else:
+            first = read(parts[0], **arguments)
+        return from_uneven_parts(reading(read, parts, arguments, first, wide_times), first, files)
+    if is_cut:
+        return from_parts(read, parts, meta, files=files, wide_times=wide_times, **arguments)
+    return read_files(read, paths, meta, wide_times, **arguments)
 
 
 class LateStrings(NativeMisfit, pd.errors.ParserError):
@@ -160,32 +153,26 @@ def numbers_or_strings(numbers: DataFrame | None, strings: DataFrame, warnings: 
     return strings
 
 
-def with_sampled_numbers(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: Any) -> DataFrame:
-    """read_natively(), whose numbers become strings only when a computation meets a string. A filter may drop those rows."""
-    warnings: list[str] = []
-    with Told(lambda text, *_, **__: warnings.append(text)):
-        rows = read_natively(paths, options, dtype, meta)
-    if not warnings:
-        return rows
-    unchecked = type(options).from_buffer_copy(options)
-    unchecked.sample = LEAST_CHECKED_SAMPLE - 1
-    sampled = read_natively(paths, unchecked, dtype, meta).dtypes
-    numbers = {name: of for name, of in sampled.items() if of.kind in "biuf" and is_str(rows[name].dtype)}
-    with Told(lambda *_, **__: None):
-        narrow = read_natively(paths, options, {**numbers, **(dtype or {})}, meta) if numbers else None
-    return numbers_or_strings(narrow, rows, warnings)
-
-
 def read_natively(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: Any) -> DataFrame:
+    """Sampled numbers become strings only when a computation meets a string. A filter may drop those rows."""
     if meta is not None:
         meta = as_meta(meta)
         dtype = {name: str(kind) for name, kind in meta.dtypes.items()} if dtype is None else dtype
     if dtype is not None:
         options.dtype = types = column_types(dtype)
         options.ndtype = len(types)
-    df = new_frame(_abi.dk_read_json(_context.current(), name_list(paths), ctypes.byref(options)))
-    df = with_parsed_unit(df if dtype is None else with_wide_dates(df, dtype), dtype)
-    return df if meta is None else df[list(meta.columns)]
+
+    def as_asked(df: DataFrame) -> DataFrame:
+        df = with_parsed_unit(df if dtype is None else with_wide_dates(df, dtype), dtype)
+        return df if meta is None else df[list(meta.columns)]
+
+    warnings: list[str] = []
+    with Told(lambda text, *_, **__: warnings.append(text)):
+        rows = new_frame(_abi.dk_read_json(_context.current(), name_list(paths), ctypes.byref(options)))
+    if not warnings:
+        return as_asked(rows)
+    numbers = new_frame(_abi.dk_with_sampled_numbers(rows._frame))
+    return numbers_or_strings(None if numbers._kinds() == rows._kinds() else as_asked(numbers), as_asked(rows), warnings)
 
 
 @with_storage
@@ -270,7 +257,7 @@ def read_json(url_path: Any, orient: str = "records", lines: bool | None = None,
                                        compression=compression_name(compression), date_type=kind_of_dates(wide_times),
                                        nested=bool(nested))
         try:
-            return with_sampled_numbers(url_path, options, None if dtype is True else dtype, meta)
+            return read_natively(url_path, options, None if dtype is True else dtype, meta)
         except ValueError as problem:
             if nested or wide_times or not str(problem).startswith("dtype: JSON is read as"):
                 raise
