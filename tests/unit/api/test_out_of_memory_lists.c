@@ -173,6 +173,29 @@ static dk_status through_parquet(dk_context *dk, struct trial *trial)
     return check_read(dk_read_parquet(dk, DK_NAMES(path.text), NULL));
 }
 
+/* The first file has other types than the second, and no values of them. */
+static dk_status empty_in_one_file(dk_context *dk, struct trial *trial)
+{
+    (void)trial;
+    struct path empty = path_of("empty.parquet"), filled = path_of("filled.parquet");
+    dk_frame df = dk_read_parquet(dk, DK_NAMES(empty.text, filled.text), NULL);
+    return compute_rows(df, 2);
+}
+
+static void write_first_line(const char *name, const char *lines)
+{
+    struct path from = path_of("lines.jsonl"), to = path_of(name);
+    dk_context *dk = dk_open(NULL);
+    dk_table *first = NULL;
+    write_file(from.text, lines);
+    dk_frame df = dk_read_json(dk, DK_NAMES(from.text), &(dk_json_options){.nested = 1});
+    assert_int_equal(dk_head(df, 1, NULL, &first), DK_OK);
+    assert_int_equal(dk_table_to_file(first, to.text, NULL, NULL), DK_OK);
+    dk_table_unref(first);
+    dk_close(dk);
+    unlink(from.text);
+}
+
 static dk_status through_ipc(dk_context *dk, struct trial *trial)
 {
     (void)trial;
@@ -190,6 +213,7 @@ static const struct scenario scenarios[] = {
     {"tagged_and_traced", tagged_and_traced},
     {"through_arrow", through_arrow},
     {"through_parquet", through_parquet},
+    {"empty_in_one_file", empty_in_one_file},
     {"through_ipc", through_ipc},
 };
 
@@ -201,10 +225,14 @@ int main(void)
     fputs("{\"k\":1,\"s\":{\"a\":5,\"b\":[\"x\",\"y\"]}}\n{\"k\":2}\n{\"k\":1,\"s\":{\"b\":[]}}\n",
           file);
     fclose(file);
+    write_first_line("empty.parquet", "{\"a\":[]}\n{\"a\":[1.5],\"b\":[1]}\n");
+    write_first_line("filled.parquet", "{\"a\":[\"x\"],\"b\":\"y\"}\n");
     int nfailed = run_scenarios(scenarios, sizeof(scenarios) / sizeof(scenarios[0]));
     unlink(path_of("nested.jsonl").text);
     unlink(path_of("nested.parquet").text);
     unlink(path_of("nested.arrow").text);
+    unlink(path_of("empty.parquet").text);
+    unlink(path_of("filled.parquet").text);
     rmdir(folder);
     return nfailed;
 }
