@@ -137,6 +137,39 @@ def test_uneven_json_that_pandas_reads_is_declared_or_written(tmp_path):
     assert_uneven(pd.read_parquet(tmp_path / "out"))
 
 
+@pytest.mark.parametrize(("key", "label"), [("a", "a"), ("007", "007"), ("2024", 2024), ("2024-03-01", "2024-03-01")])
+def test_meta_finds_its_json_key_beside_any_others(tmp_path, key, label):
+    for number, row in enumerate([{key: 1}, {"b": 0, key: 2}, {"5": 0, key: 3}, {"b": 0}, {}]):
+        (tmp_path / f"{number}.json").write_text(json.dumps(row))
+    found = dd.read_json(tmp_path / "*.json", dtype=False, meta={label: "float64"}).compute()
+    assert values_of(found[label]) == [1, 2, 3, None, None]
+
+
+def test_json_meta_that_selects_no_keys(tmp_path):
+    path = tmp_path / "a.json"
+    path.write_text('{"a": 1}')
+    assert dd.read_json([path, path], dtype=False, meta=("a", "int64")).compute().tolist() == [1, 1]
+    path.write_text("[1, 2]")
+    with pytest.raises(TypeError, match="meta says"):
+        dd.read_json(path, dtype=False, meta={"a": "float64"}).compute()
+
+
+@pytest.mark.parametrize("sample", [100, 2**20])
+def test_words_like_inf_stay_strings_if_json_lines_are_unchecked(tmp_path, sample):
+    levels = ["INF"] * 63 + ["ERR", "INF"]  # 64 files are checked
+    for number, level in enumerate(levels):
+        text = json.dumps({"level": level, "a": "NaN" if number else 1.5})
+        (tmp_path / f"{number:02}.json.gz").write_bytes(gzip.compress(text.encode()))
+    found = dd.read_json(tmp_path / "*.gz", sample=sample).compute()
+    assert found.level.tolist() == levels and found.a.sum() == 1.5
+
+
+def test_advice_for_a_quoted_nan_among_json_dates(tmp_path):
+    (tmp_path / "a.json").write_text('{"a": "2024-03-01"}\n{"a": "NaN"}')
+    with pytest.raises(ValueError, match="pass dtype={'a': 'str'}"):
+        dd.read_json(tmp_path / "a.json", dtype={"a": "datetime64[ns]"}).compute()
+
+
 def test_a_late_damaged_line_fails_only_when_it_is_read(tmp_path):
     (tmp_path / "a.json").write_bytes(lines_of({"a": 1}, {"a": 1.5}) + b'{"a": ')
     df = dd.read_json(tmp_path / "a.json", blocksize=100_000)

@@ -52,6 +52,7 @@ static dk_status choose_ranges(struct json_check *check, enum json_access access
     for (int32_t i = 0; i < count; i++)
         *stored += (double)files->files[spaced_file(files, i, count)].nbytes;
     double share = *stored > budget ? budget / *stored : 1;
+    check->is_complete = access == JSON_PLAIN && count == files->nfiles && *stored <= budget;
     for (int32_t i = 0; i < count; i++) {
         int32_t file = spaced_file(files, i, count);
         double size = (double)files->files[file].nbytes;
@@ -116,6 +117,9 @@ static bool fits_checked(struct checker *checker, int32_t number, const struct j
         return value->kind == JSON_NULL;
     if (column->nested)
         return json_fits_nested(checked->tree, value, &checker->splitter.name);
+    double real;
+    if (checked->fits_only_words)
+        return value->kind == JSON_TEXT && json_read_float(value, &real) && !isfinite(real);
     if (column->type == DK_BOOL)
         return value->kind == JSON_TRUE || value->kind == JSON_FALSE;
     return is_usual_number(column->type, value) || json_fits(column, value, &checker->last_day);

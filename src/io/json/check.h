@@ -21,6 +21,7 @@ enum json_access { JSON_PLAIN, JSON_COMPRESSED, JSON_REMOTE };
 struct json_checked_column {
     const struct nested_type *tree; /* of a nested column */
     bool fits_only_null;            /* any value may change its type */
+    bool fits_only_words;           /* such as "NaN": any other number settles its type */
     atomic_bool has_misfit;
 };
 
@@ -29,6 +30,7 @@ struct json_check {
     struct json_checked_column *columns; /* one for each of the source */
     struct vector ranges;                /* struct json_range, in the order of the rows */
     atomic_bool has_failed;              /* there is a misfit, or a key that is no column */
+    bool is_complete;                    /* the ranges are known to hold all lines */
 };
 
 /* Chooses the ranges, and checks their lines. Damaged lines and files are left to the scan, which

@@ -30,10 +30,11 @@ struct seen {
     bool has_fraction; /* a number is not whole, or a date has more than six decimals */
     bool has_point;    /* a number is written with a point or an exponent */
     bool has_negative;
-    bool has_far;      /* a date is outside the range of nanoseconds */
-    bool is_large;     /* a whole number does not fit into int64 */
-    bool is_huge;      /* nor into uint64 */
-    bool is_confirmed; /* all checked lines fit the type of the sample */
+    bool has_clear_number; /* one that is no string such as "NaN" or "inf" */
+    bool has_far;          /* a date is outside the range of nanoseconds */
+    bool is_large;         /* a whole number does not fit into int64 */
+    bool is_huge;          /* nor into uint64 */
+    bool is_confirmed;     /* all checked lines fit the type of the sample */
     double greatest;
     struct nested_type tree; /* if the options ask for it */
 };
@@ -44,7 +45,7 @@ struct inference {
     struct text name;
     size_t nlines;
     size_t nsampled; /* columns */
-    int32_t nwhole;  /* files that the sample has to their end */
+    int32_t nwhole;  /* files that are sampled or checked to their end */
     enum json_access access;
     bool finds_nested;
 };
@@ -84,6 +85,7 @@ static void see_number(struct seen *seen, const struct json_value *value, double
     int64_t whole;
     uint64_t large;
     seen->nnumbers++;
+    seen->has_clear_number |= value->kind == JSON_NUMBER || isfinite(number);
     seen->has_fraction |= number != trunc(number);
     seen->has_negative |= number < 0;
     seen->nlate += number > JSON_LEAST_TIME && number < (double)INT64_MAX;
@@ -372,6 +374,7 @@ static dk_status see_checked_lines(struct inference *inference, struct json_chec
         bool is_empty = !all[i].nnumbers && !all[i].nbools && !all[i].ntexts && !all[i].has_nested;
         check->columns[i].tree = &all[i].tree;
         check->columns[i].fits_only_null = is_empty && is_name_of_dates(all[i].name);
+        check->columns[i].fits_only_words = all[i].nnumbers && !all[i].has_clear_number;
     }
     DK_TRY(json_check_run(check, inference->access, sample));
     for (size_t i = 0; i < count; i++)
@@ -395,12 +398,26 @@ static dk_status correct_columns(struct inference *inference, const dk_json_opti
     if (status != DK_OK)
         return status == DK_ENOMEM ? error_nomem(err)
                                    : error_set(err, status, "read_json was cancelled");
+    if (check.is_complete)
+        inference->nwhole = source->files->nfiles;
     if (!check.has_failed)
         return DK_OK;
     const struct json_column *sampled = source->columns; /* they stay in the arena */
     DK_TRY(make_columns(source, &inference->columns, inference->nlines, options, err));
     note_late_strings(inference, sampled);
     return DK_OK;
+}
+
+/* Without other numbers, "INF" may be a log level, and "ERR" may follow in unchecked lines. */
+static void keep_words_as_strings(const struct inference *inference)
+{
+    const struct seen *all = inference->columns.data;
+    for (int32_t i = 0; i < inference->source->ncolumns; i++) {
+        struct json_column *column = &inference->source->columns[i];
+        if (column->type == DK_FLOAT64 && !column->is_given && all[i].nnumbers &&
+            !all[i].has_clear_number)
+            column->type = DK_TEXT;
+    }
 }
 
 dk_status json_infer(struct json_source *source, const dk_json_options *options, dk_error *err)
@@ -420,6 +437,8 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
         status = make_columns(source, &inference.columns, inference.nlines, options, err);
     if (status == DK_OK && sample >= JSON_DEFAULT_SAMPLE && inference.nwhole < nfiles)
         status = correct_columns(&inference, options, sample, err);
+    if (status == DK_OK && inference.nwhole < nfiles)
+        keep_words_as_strings(&inference);
     text_deinit(&inference.name);
     vector_deinit(&inference.columns);
     return status;

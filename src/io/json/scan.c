@@ -2,6 +2,7 @@
  * what was found. */
 #include "io/json/scan.h"
 
+#include <math.h>
 #include <stdio.h>
 
 #include "base/warnings.h"
@@ -199,7 +200,8 @@ static const char *advise_type(const struct json_column *column, const struct js
     double number;
     int64_t ns;
     int ahead;
-    bool is_number = json_read_float(value, &number);
+    bool has_date_strings = type_base(column->type) == DK_TIMESTAMP && !column->unit_ns;
+    bool is_number = json_read_float(value, &number) && (isfinite(number) || !has_date_strings);
     if (type_base(column->type) != DK_TIMESTAMP || !json_read_time(value, column->unit_ns, &ns))
         return is_number ? "float64" : "str";
     int32_t zone = type_zone(column->type);

@@ -96,11 +96,13 @@ def blocks_of(files: list[str], blocksize: int) -> list[tuple[str, int, int]]:
     return [(path, start, min(start + blocksize, size)) for path, size in sizes for start in range(0, max(size, 1), blocksize)]
 
 
-def read_declared(part: Any, read: Callable[..., Any], columns: pd.Index, **options: Any) -> Any:
-    """The columns of `meta`, whichever keys a part has. A `meta` with as many names, of which none is a key, renames them."""
-    rows = read(part, **options)
-    is_renamed = len(rows.columns) == len(columns) and not rows.columns.isin(columns).any()
-    return rows if is_renamed else rows.reindex(columns=columns)
+def read_declared(part: Any, read: Callable[..., Any], columns: pd.Index, options: dict[str, Any], **others: Any) -> Any:
+    """The columns of `meta`, whichever keys a part has. pandas converts keys such as "2024" only in a part that has no others."""
+    if columns.inferred_type != "string":
+        return read(part, options=options, **others).rename(columns={str(one): one for one in columns}).reindex(columns=columns)
+    rows = read(part, options={**options, "convert_axes": False}, **others)
+    has_keys = all(isinstance(one, str) for one in rows.columns)  # rows that are arrays have none, and do not fit
+    return rows.reindex(columns=columns) if has_keys else rows
 
 
 def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any, wide_times: bool) -> Any:
@@ -125,9 +127,9 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
     parts: list[Any] = blocks_of(files, size_of_blocks(blocksize)) if is_cut else files
     files = [path for path, *_ in parts] if is_cut else files
     has_records = options["orient"] == "records" and options.get("typ", "frame") == "frame" and engine in ACCEPTED["engine"]
-    if has_records and meta is not None:
+    if has_records and meta is not None and as_meta(meta).ndim == 2:
         read, arguments = read_declared, {**arguments, "read": read, "columns": as_meta(meta).columns}
-    elif has_records and len(parts) > 1:
+    elif has_records and meta is None and len(parts) > 1:
         if is_cut and column:  # types come from the first, the middle and the last file, as in the library
             firsts = [block for block in parts if not block[1]]
             samples = dict.fromkeys((firsts[0], firsts[len(firsts) // 2], firsts[-1]))
