@@ -7,6 +7,7 @@ from typing import Any
 
 import numpy as np
 
+from .._for_dask._zarr_regions import SharedArray, writing_alone
 from ._kernels import Unsupported
 from ._tiles import Tiled, is_large
 from ._versions import is_known
@@ -86,9 +87,10 @@ class Stored:
 
     def __setitem__(self, index: Any, x: Any) -> None:
         from . import _zarr_chunks
-        with contextlib.suppress(Unsupported):
-            return _zarr_chunks.write(self.array, index, x)
-        self.array[index] = x
+        with writing_alone(self.array, index):
+            with contextlib.suppress(Unsupported):
+                return _zarr_chunks.write(self.array, index, x)
+            self.array[index] = x
 
 
 def read(original: Any, array: Any, index: Any, asarray: bool = True, lock: Any = None) -> Any:
@@ -98,5 +100,6 @@ def read(original: Any, array: Any, index: Any, asarray: bool = True, lock: Any 
 
 
 def store(original: Any, x: Any, out: Any, *args: Any, **kwargs: Any) -> Any:
-    result = original(x, Stored(out) if type(x) is np.ndarray and is_zarr(out) else out, *args, **kwargs)
+    array = out.array if name_of(type(out)) == name_of(SharedArray) else out  # a worker has a copy of the class
+    result = original(x, Stored(array) if type(x) is np.ndarray and is_zarr(array) else out, *args, **kwargs)
     return out if type(result) is Stored else result

@@ -9,11 +9,11 @@ import inspect
 import itertools
 import math
 import numbers
-import os
+import operator
 import sys
 from typing import Any, NamedTuple
 
-from ._zarr_regions import Footprint, taking_turns
+from ._zarr_regions import SharedArray, Sharing
 
 
 class Axis(NamedTuple):
@@ -61,25 +61,17 @@ def axes_of(source: Any, target: Any, region: Any) -> list[Axis] | None:
     return None if counts else axes
 
 
-def location_of(target: Any) -> str:
-    """Equal for two openings of one array."""
-    if not hasattr(target, "store_path"):  # zarr-python 2
-        return f"{getattr(target.store, 'path', id(target.store))}/{target.path}"
-    url = str(target.store_path)
-    return os.path.realpath(url.removeprefix("file://")) if url.startswith("file://") else url
-
-
-def fitted(source: Any, target: Any, region: Any) -> tuple[Any, Footprint | None]:
-    """The source to store, and its footprint if it may leave a stored chunk partly filled."""
-    if sys.modules["dask"].is_dask_collection(target):
-        return source, Footprint(str(getattr(target, "key", "")), None)
+def fitted(source: Any, target: Any, region: Any) -> tuple[Any, Any]:
+    """The source and the target to give Dask."""
+    if sys.modules["dask"].is_dask_collection(target) and hasattr(target, "key"):
+        return source, sys.modules["dask"].delayed(Sharing(), name="shared-array", pure=True)(target)
     if not isinstance(target, sys.modules["zarr"].Array) or not source.size:
-        return source, None
+        return source, target
     if (axes := axes_of(source, target, region)) is None:
-        return source, Footprint(location_of(target), None)
+        return source, SharedArray(target)
     chunks = tuple(map(Axis.aligned, (axis for axis in axes if not axis.is_dropped), source.chunks))
-    footprint = None if all(map(Axis.fills_chunks, axes)) else Footprint(location_of(target), list(map(Axis.chunk_numbers, axes)))
-    return source if chunks == source.chunks else source.rechunk(chunks), footprint
+    source = source if chunks == source.chunks else source.rechunk(chunks)
+    return source, target if all(map(Axis.fills_chunks, axes)) else SharedArray(target)
 
 
 def writes_of(given: dict[str, Any]) -> list[tuple[Any, Any, Any]]:
@@ -101,12 +93,16 @@ def store(original: Any, /, *args: Any, **kwargs: Any) -> Any:
     given, is_lazy = call.arguments, not call.arguments["compute"]
     if not (writes := writes_of(given)):
         return original(*call.args, **call.kwargs)
-    sources, given["targets"], _ = zip(*writes)
-    given["sources"], footprints = zip(*itertools.starmap(fitted, writes))
-    with taking_turns(list(filter(None, footprints)), given["lock"], kwargs.get("scheduler"), is_lazy) as given["lock"]:
-        stored = original(*call.args, **call.kwargs)
-    if not given["return_stored"] or is_lazy and given.get("load_stored") is False:  # its blocks are no values
+    sources, targets, _ = zip(*writes)
+    given["sources"], given["targets"] = zip(*itertools.starmap(fitted, writes))
+    stored = original(*call.args, **call.kwargs)
+    if not given["return_stored"]:
         return stored
-    arrays = [one if written is source else one.rechunk(source.chunks)
-              for one, written, source in zip(stored if isinstance(stored, tuple) else [stored], given["sources"], sources)]
+    arrays = list(stored) if isinstance(stored, tuple) else [stored]
+    if is_lazy and given.get("load_stored") is False:  # its blocks are the targets
+        arrays = [one if written is target else one.map_blocks(operator.attrgetter("array"), meta=one._meta)
+                  for one, written, target in zip(arrays, given["targets"], targets)]
+    else:
+        arrays = [one if written is source else one.rechunk(source.chunks)
+                  for one, written, source in zip(arrays, given["sources"], sources)]
     return tuple(arrays) if isinstance(stored, tuple) else arrays[0]

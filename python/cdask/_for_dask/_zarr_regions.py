@@ -1,84 +1,145 @@
-"""Writes to regions of a Zarr array that end inside the same stored chunk. No rechunking separates them, so when the second is
-built, both get the scheduler's lock, as with ``store(lock=True)``. It holds across processes and workers."""
+"""Writes that fill only a part of a stored chunk of a Zarr array. No rechunking separates two of them, and neither may know of
+the other, so each task locks such chunks by name while it writes.
+
+Workers may not have cdask. This module is therefore pickled by value, keeps no state and imports nothing of the package.
+"""
 from __future__ import annotations
 
 import contextlib
-import itertools
-import operator
+import fcntl
+import importlib
+import numbers
 import os
+import pickle
 import sys
-import threading
-import weakref
+import zlib
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import Any
+
+NLOCKS = 61  # of an array, which bounds the open files. A prime spreads the chunks along any axis over all of them.
 
 
-class Footprint(NamedTuple):
-    location: str  # of the array
-    chunks: list[range] | None  # the numbers of the stored chunks along each axis; None: unknown
-
-    def overlaps(self, other: Footprint) -> bool:
-        return self.location == other.location and all(
-            a.start < b.stop and b.start < a.stop for a, b in zip(self.chunks or (), other.chunks or ()))
-
-
-class RegionWrite:
-    """Stands for the lock in the tasks of a write, since a lazy write may come to need one. It lives as long as they do."""
-
-    def __init__(self, footprints: list[Footprint]) -> None:
-        self.footprints = footprints
-        self.lock: Any = False
-        self.held, self.has_returned = threading.local(), threading.Event()
-
-    def overlaps(self, other: RegionWrite) -> bool:
-        return any(a.overlaps(b) for a in self.footprints for b in other.footprints)
-
-    def overlaps_itself(self) -> bool:
-        return (any(one.chunks is None for one in self.footprints)
-                or any(a.overlaps(b) for a, b in itertools.combinations(self.footprints, 2)))
-
-    def __reduce__(self) -> Any:
-        return operator.getitem, ([self.lock], 0)  # the lock alone, as workers may not have cdask
-
-    def acquire(self) -> None:
-        self.held.lock = self.lock
-        if self.held.lock:
-            self.held.lock.acquire()
-
-    def release(self) -> None:
-        if self.held.lock:
-            self.held.lock.release()
+def locks_of(array: Any, index: Any) -> set[int]:
+    """The numbers of the locks of the stored chunks that `index` fills partly."""
+    try:
+        grid = getattr(array, "shards", None) or array.chunks
+    except NotImplementedError:  # it is irregular
+        return {0}
+    if not all(isinstance(side, int) and side for side in grid):
+        return {0}
+    touched, partial = {0}, set[int]()
+    cuts = (index if isinstance(index, tuple) else (index,)) + (slice(None),) * len(grid)
+    for cut, side, length in zip(cuts, grid, array.shape):
+        cut = slice(cut, int(cut) + 1 or None) if isinstance(cut, numbers.Integral) else cut
+        if not isinstance(cut, slice) or not (positions := range(length)[cut]):
+            return set(range(NLOCKS))
+        start, stop = positions[0], positions[-1] + 1
+        chunks = range(start // side, (stop - 1) // side + 1)[:NLOCKS]
+        has_gaps = positions.step > 1 and side > 1
+        ends = chunks if has_gaps else [end // side for end in (start, stop) if end % side and end < length]
+        partial, touched = combined(partial, chunks) | combined(touched, ends), combined(touched, chunks)
+    return partial
 
 
-_writes: dict[weakref.ref[RegionWrite], None] = {}  # in the order of their calls
-os.register_at_fork(after_in_child=_writes.clear)  # the calls of other threads would never return there
+def combined(locks: set[int], chunks: Any) -> set[int]:
+    """With the chunks' numbers along one more axis. The array's shape has no part in it, since an append changes that."""
+    return {(lock * 7 + chunk) % NLOCKS for lock in locks for chunk in chunks}
 
 
-def register(write: RegionWrite) -> list[RegionWrite]:
-    """Returns the earlier writes that may still run."""
-    _writes[own := weakref.ref(write, lambda dead: _writes.pop(dead, None))] = None
-    return [one for earlier in itertools.takewhile(lambda key: key is not own, _writes.copy()) if (one := earlier())]
+def location_of(array: Any) -> str:
+    """Equal for all openings of one array. Arrays in stores without a path may share it, and then only wait for each other."""
+    store = array.store
+    while hasattr(store, "_store"):  # a wrapper
+        store = store._store
+    root = getattr(store, "path", None) or getattr(store, "root", None)
+    if not isinstance(root, (str, os.PathLike)):
+        return str(array.path)
+    path = os.path.join(root, array.path)
+    return os.path.realpath(path) if os.path.isdir(path) else path.rstrip("/")
 
 
 @contextlib.contextmanager
-def taking_turns(footprints: list[Footprint], lock: Any, scheduler: Any, is_lazy: bool) -> Iterator[Any]:
-    """Gives the lock for the call of store() in the block. `lock` is the program's, which stays if it is an object."""
-    if not footprints or lock and lock is not True:
-        yield lock
-        return
-    write = RegionWrite(footprints)
+def machine_lock(name: str) -> Iterator[None]:
+    """Among this user's threads and processes, whose $TMPDIR may differ. The system releases it if its holder dies."""
+    folder = "/tmp" if os.access("/tmp", os.W_OK) else importlib.import_module("tempfile").gettempdir()
+    path = os.path.join(folder, f"{name}-{os.geteuid()}")
+    while True:
+        file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            if is_at(file, path):  # or else its last holder has removed it
+                try:
+                    yield
+                finally:
+                    os.unlink(path)
+                return
+        finally:
+            fcntl.flock(file, fcntl.LOCK_UN)  # a forked child may have the file open too
+            os.close(file)
+
+
+def is_at(file: int, path: str) -> bool:
     try:
-        earlier = register(write)
-        for rival in (rivals := list(filter(write.overlaps, earlier))):
-            rival.has_returned.wait()  # another thread's tasks may be running without a lock
-        rivals = [rival for rival in rivals if rival.footprints]
-        if lock or rivals or write.overlaps_itself():
-            write.lock = sys.modules["dask.utils"].get_scheduler_lock(sys.modules["dask.array.core"].Array, scheduler)
-            replaced = {id(rival.lock) for rival in rivals if rival.lock}
-            for one in rivals + [one for one in earlier if id(one.lock) in replaced]:
-                one.lock = write.lock
-        yield write
-    finally:
-        if not is_lazy:
-            write.footprints = []
-        write.has_returned.set()
+        return os.path.samestat(os.fstat(file), os.lstat(path))
+    except FileNotFoundError:
+        return False
+
+
+def cluster_lock() -> Any:
+    """The class Lock of the cluster that runs this task; None: none does."""
+    for name in "distributed", "cdask.distributed":
+        if sys.modules.get(name.partition(".")[0]):
+            module = importlib.import_module(name)
+            with contextlib.suppress(ValueError):
+                if type(module.get_worker()).__module__.startswith(name):
+                    return module.Lock
+    return None
+
+
+@contextlib.contextmanager
+def writing_alone(array: Any, index: Any) -> Iterator[None]:
+    """All tasks take their locks in one order."""
+    with contextlib.ExitStack() as held:
+        if locks := sorted(locks_of(array, index)):
+            name = f"cdask-zarr-{zlib.crc32(os.fsencode(location_of(array))):08x}"
+            for kind in filter(None, (cluster_lock(), machine_lock)):
+                for number in locks:
+                    held.enter_context(kind(f"{name}-{number}"))
+        yield
+
+
+class SharedArray:
+    """Stands for a Zarr array as the target of ``dask.array.store()``."""
+
+    def __init__(self, array: Any) -> None:
+        self.array = array
+
+    def __getitem__(self, index: Any) -> Any:
+        return self.array[index]
+
+    def __setitem__(self, index: Any, values: Any) -> None:
+        is_zarr = isinstance(self.array, getattr(sys.modules.get("zarr"), "Array", ()))  # a delayed target may be anything
+        with writing_alone(self.array, index) if is_zarr else contextlib.nullcontext():
+            self.array[index] = values
+
+    def __dask_tokenize__(self) -> Any:
+        return "SharedArray", sys.modules["dask.base"].tokenize(self.array)
+
+    def __reduce__(self) -> Any:
+        return Sharing(), (self.array,)
+
+
+class Sharing:
+    """Makes a SharedArray, also in a process that lacks this module."""
+
+    def __call__(self, array: Any) -> SharedArray:
+        return SharedArray(array)
+
+    def __dask_tokenize__(self) -> str:
+        return "Sharing"
+
+    def __reduce__(self) -> Any:
+        import cloudpickle
+        if module := sys.modules.get(__name__):
+            cloudpickle.register_pickle_by_value(module)
+        return pickle.loads, (cloudpickle.dumps(SharedArray),)
