@@ -1,5 +1,6 @@
 """The C functions, called without the conversions of the Python package, give pandas' answers."""
 import ctypes
+import datetime
 import warnings
 from decimal import Decimal
 
@@ -45,8 +46,73 @@ def test_categories_are_joined_by_value(tmp_path, origin, types):
         assert rows_of(merged_in_c(*sides, how, on_index), on_index) == rows_of(pd.merge(*tables, how), False)
 
 
-def test_hive_keys_are_joined_with_integers(tmp_path):
-    pd.DataFrame({"key": [1, 2], "x": 5}).to_parquet(tmp_path, partition_cols=["key"])
+def categorical_side(keys, name, on_index, is_hidden):
+    """`is_hidden`: a function makes the categories, so no type lists them."""
+    table = pd.DataFrame({"key": keys, name: range(1, len(keys) + 1)})
+    if is_hidden:
+        side = dd.from_pandas(table, npartitions=2).map_partitions(lambda part: part.copy().astype({"key": "category"}),
+                                                                   meta={"key": "category", name: "int64"})
+    else:
+        side = dd.from_pandas(table.astype({"key": "category"}), npartitions=2)
+    return side.set_index("key", sort=False) if on_index else side
+
+
+def pairs_of(joined):
+    return sorted(zip(joined.x, joined.y, strict=True))
+
+
+DAYS = pd.date_range("2020", periods=4)
+
+
+@pytest.mark.parametrize("on_index", [False, True])
+@pytest.mark.parametrize(("left", "right"), [
+    (pd.Index([1, -5000, 0], "int32"), [4, 0, -5000]), ([2**53 + 1, 2**60, -4096], [2.0**53, -4096.0, 2.0**60]),
+    (pd.Index([2**64 - 1, 2**62 + 1, 3], "uint64"), [-1, 3, 2**62 + 1]), (pd.Index([0.1, 0.5, -1e999], "f4"), [0.1, -1e999, 0.5]),
+    (DAYS[:3].as_unit("s"), DAYS[:0:-1].as_unit("ns")), (["a", None, "c"], ["d", "c", None]),
+    (DAYS[:3].tz_localize("UTC"), DAYS[:0:-1].tz_localize("UTC").tz_convert("Asia/Tokyo"))])
+def test_a_functions_categories_are_joined_by_value(left, right, on_index):
+    for is_hidden in (False, True):
+        sides = categorical_side(left, "x", on_index, True), categorical_side(right, "y", on_index, is_hidden)
+        assert pairs_of(merged_in_c(*sides, "inner", on_index)) == [(2, 3), (3, 2)]
+
+
+def test_outer_joins_of_a_functions_categories():
+    left, right = [9000, -2, 3], pd.Index([-9000, 3, 10])
+    joined = merged_in_c(categorical_side(left, "x", False, True), categorical_side(right, "y", False, True), "outer")
+    assert joined.key.tolist() == [-9000, -2, 3, 10, 9000]
+    for on_index in (False, True):
+        sides = categorical_side(left, "x", on_index, True), categorical_side(right.astype("int32"), "y", on_index, True)
+        with pytest.raises(TypeError, match="categories of .*astype"):
+            merged_in_c(*sides, "outer", on_index)
+
+
+@pytest.mark.parametrize("is_hidden", [False, True])
+def test_numeric_categories_match_no_string(is_hidden):
+    strings = dd.from_pandas(pd.DataFrame({"key": ["1", "2"], "y": 6}), npartitions=1)
+    assert pairs_of(merged_in_c(categorical_side([1, 2], "x", False, is_hidden), strings, "inner")) == []
+    assert pairs_of(merged_in_c(categorical_side(["1", "3"], "x", False, is_hidden), strings, "inner")) == [(1, 6)]
+
+
+@pytest.mark.parametrize("is_hidden", [False, True])
+@pytest.mark.parametrize("keys", [[datetime.date(2020, 1, day) for day in (1, 2, 3)], [1, 2, 3]], ids=["dates", "integers"])
+def test_an_outer_join_of_categorical_indexes_has_their_values(keys, is_hidden):
+    sides = categorical_side(keys[:2], "x", True, is_hidden), categorical_side(keys[1:], "y", True, is_hidden)
+    assert is_hidden or merged_in_c(*sides, "outer", True).index.tolist() == keys
+    for joined in sides[0].join(sides[1], how="outer"), dd.merge(*sides, "outer", "key"), dd.concat(list(sides), axis=1):
+        assert sorted(joined.compute().index) == keys
+
+
+def test_levels_with_categories_of_two_types_are_refused():
+    sides = [categorical_side(pd.Index([1, 2], of), "x", False, False).groupby(["key", "x"], observed=True).size().to_frame(of)
+             for of in ("int32", "int64")]
+    with pytest.raises(ValueError, match="level 0 has categories of int32"):
+        merged_in_c(*sides, "inner", True)
+    assert len(sides[0].join(sides[1], how="inner")) == 2
+
+
+@pytest.mark.parametrize("keys", [[1, 2], ["01", "02"]])
+def test_hive_keys_are_joined_with_integers(tmp_path, keys):
+    pd.DataFrame({"key": keys, "x": 5}).to_parquet(tmp_path, partition_cols=["key"])
     right = dd.from_pandas(pd.DataFrame({"key": [2, 3], "y": 6}), npartitions=1)
     assert rows_of(merged_in_c(read_in_c(_abi.dk_read_parquet, tmp_path), right, "inner"), False) == [(2, 5, 6)]
 

@@ -8,6 +8,7 @@
 #include "base/utf8.h"
 #include "column/kernels/cast/cast.h"
 #include "column/kernels/cast/category.h"
+#include "column/kernels/cast/category_keys.h"
 #include "column/kernels/cast/number_text.h"
 #include "column/kernels/sort/row_key.h"
 #include "column/kernels/cast/unite.h"
@@ -165,7 +166,7 @@ static dk_status words_rule(struct function_use *use, dk_error *err)
     use->type = DK_TEXT;
     if (use->inputs[0].type == DK_CATEGORY)
         return DK_OK;
-    return error_set(err, DK_ETYPE, "words needs category, not %s",
+    return error_set(err, DK_ETYPE, "%s needs category, not %s", use->function->name,
                      dk_type_name(use->inputs[0].type));
 }
 
@@ -175,6 +176,28 @@ static dk_status words_kernel(const struct column_function *function,
 {
     (void)function, (void)ninputs;
     return cast_from_words(inputs[0], out, err);
+}
+
+static dk_status category_key_kernel(const struct column_function *function,
+                                     const struct view *const *inputs, int32_t ninputs,
+                                     struct vec *out, dk_error *err)
+{
+    (void)function, (void)ninputs;
+    return category_join_keys(inputs[0], out) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status category_index_kernel(const struct column_function *function,
+                                       const struct view *const *inputs, int32_t ninputs,
+                                       struct vec *out, dk_error *err)
+{
+    const struct column *categories = inputs[0]->dictionary;
+    dk_type type = categories ? category_type(&categories->view) : DK_TEXT;
+    if (type == DK_TEXT)
+        return words_kernel(function, inputs, ninputs, out, err);
+    return error_set(err, DK_ETYPE,
+                     "the index of this join has strings, but one side's has categories of %s: "
+                     "convert both indexes to one type with astype(), or join on columns",
+                     dk_type_name(type));
 }
 
 static dk_status row_key_rule(struct function_use *use, dk_error *err)
@@ -384,6 +407,23 @@ const struct column_function conversion_functions[] = {
      .most = 1,
      .rule = words_rule,
      .kernel = words_kernel},
+    {.name = "category_key",
+     .id = FUNCTION_WORDS,
+     .ignores_dictionaries = true,
+     .fails = FAILS_NEVER,
+     .help = "Strings that identify and order the values of categories, whatever their types.",
+     .least = 1,
+     .most = 1,
+     .rule = words_rule,
+     .kernel = category_key_kernel},
+    {.name = "category_index",
+     .id = FUNCTION_WORDS,
+     .ignores_dictionaries = true,
+     .help = "The categories as the string index of a join; numbers and times are an error.",
+     .least = 1,
+     .most = 1,
+     .rule = words_rule,
+     .kernel = category_index_kernel},
     ROW_KEY("row_key", false, "One string that sorts like all inputs; missing if one of them is."),
     ROW_KEY("row_key_with_missing", true,
             "One string that sorts like all inputs, missing ones last."),

@@ -165,6 +165,7 @@ static dk_status value_type_in_source(const struct col *column, dk_type *out)
     int32_t number = column->kind == COL_SOURCE ? column->number : source_labels(source, &name);
     if (!source_is_read(source))
         return value_type_in_tables(source, number, out);
+    *out = DK_TEXT;
     if (number >= 0 && source->type == &arrow_files)
         *out = ipc_source_category_type(source, number);
     if (number >= 0 && source->type == &parquet_files)
@@ -182,7 +183,7 @@ dk_status category_value_type(dk_context *dk, const struct col *column, dk_type 
     *out = uncategorized_type(&type);
     if (type_base(*out) != DK_CATEGORY)
         return DK_OK;
-    *out = DK_TEXT;
+    *out = DK_CATEGORY;
     bool is_stored = column->kind == COL_SOURCE || column->kind == COL_INDEX;
     return is_stored ? value_type_in_source(column, out) : DK_OK;
 }

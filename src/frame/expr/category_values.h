@@ -4,8 +4,8 @@
 
 #include "frame/expr/expression.h"
 
-/* Finds it in the file, the table or the conversion that the categories come from. DK_TEXT: they
- * are strings, or only a computation shows them. A column that is not categorical gives its own
+/* Finds it in the file, the table or the conversion that the categories come from. DK_CATEGORY:
+ * only a computation shows them. A column that is not categorical gives its own
  * type.   (categories.c)   Errors: DK_ENOMEM. */
 dk_status category_value_type(dk_context *dk, const struct col *column, dk_type *out) DK_NODISCARD;
 

@@ -10,6 +10,7 @@ from ... import _abi
 from ..._conversion import _axes, _labels
 from ..._conversion._dtypes import knows_categories
 from .._calls._alike_levels import with_alike_levels
+from .._calls._native import made_of
 from .._calls._same_rows import (
     columns_of,
     have_other_rows,
@@ -25,7 +26,7 @@ from .._expression._builders import assigned, index_of
 from .._expression._index_levels import level_called, level_names, levels_of, with_labels
 from .._expression._kinds import FrameBase, RowsBase, new_series
 from .._support._typed import type_with_na
-from .._types._categories import dtype_of
+from .._types._categories import dtype_of, has_encoded_categories
 from .._types._level_categories import categories_of_levels
 from ._gather import gathered
 from ._lookups import shared_level
@@ -169,6 +170,14 @@ def joined_by_pandas(left: Any, right: Any, by_partition: bool = False, join: st
         left, right = gathered("align", left), gathered("align", right)
     types = {name: of for name, of in meta.dtypes.items() if of.kind in "biu"}
     return left.map_partitions(functools.partial(index_join, types=types, join=join), right, meta=meta)
+
+
+def with_encoded_indexes(sides: list[Any]) -> list[Any]:
+    """The sides of an outer join of indexes, whose categories have one type. with_categories_of() needs their strings in the
+    result, where the library would give values, or refuse those whose type it cannot see."""
+    if all(map(has_categorical_index, sides)) and any(has_encoded_categories(index_of(side)) for side in sides):
+        return [with_labels(side, lambda labels: made_of("words", labels, [])) for side in sides]
+    return sides
 
 
 def with_categories_of(joined: Any, sides: list[Any]) -> Any:

@@ -20,7 +20,7 @@ from .._calls._native import native_concat
 from .._calls._same_rows import columns_of, have_other_rows, labelled, with_matching_names
 from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
-from .._functions._level_alignment import concat_by_partition, is_plain_index, with_categories_of
+from .._functions._level_alignment import concat_by_partition, is_plain_index, with_categories_of, with_encoded_indexes
 from .._functions._lookups import can_join, rows_if
 from .._functions._mapped import divided
 from .._functions._rowwise import by_position, rowwise
@@ -147,8 +147,9 @@ def concatenated(lazy: list[Any], side_by_side: bool, join: str, ignore_index: b
         return joined_unless_index_repeats(lazy, join)
     are_columns = not side_by_side and all(isinstance(one, SeriesBase) for one in lazy)
     wrap = new_series if are_columns else new_frame
+    sides = with_encoded_indexes(lazy) if is_join and join == "outer" else lazy
     try:
-        made = wrap(native_concat(lazy, side_by_side, join == "inner", ignore_index))
+        made = wrap(native_concat(sides, side_by_side, join == "inner", ignore_index))
     except (TypeError, ValueError):
         lazy = lazy if side_by_side else with_converted_columns(lazy, as_objects_if_mixed)
         lazy = lazy if ignore_index else with_object_indexes(lazy, of_tuples=not side_by_side)

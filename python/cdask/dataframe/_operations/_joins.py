@@ -24,7 +24,7 @@ from .._calls._same_rows import with_matching_names
 from .._expression._collections import Collection
 from .._expression._index_levels import level_names
 from .._expression._kinds import FrameBase, SeriesBase
-from .._functions._level_alignment import with_categories_of
+from .._functions._level_alignment import has_categorical_index, with_categories_of, with_encoded_indexes
 from .._types._categories import (
     as_values,
     as_values_unless_alike,
@@ -184,13 +184,16 @@ class Joining(Collection):
         pairs = [pair for pair in matched if not (is_plain_key(ours, pair[0]) and is_plain_key(other, pair[1]))]
         for pair in pairs:
             ours, other = with_comparable_keys([ours, other], list(pair), how)
+        unites_indexes = how == "outer" and (left_index and right_index or all(
+            levels_among(rows, same) and has_categorical_index(rows) for rows in (ours, other)))
+        sides = with_encoded_indexes([ours, other]) if unites_indexes else [ours, other]
         try:
-            made = self._like(_abi.dk_merge(ours._frame, other._frame, ctypes.byref(options)))
+            made = self._like(_abi.dk_merge(sides[0]._frame, sides[1]._frame, ctypes.byref(options)))
         except ValueError as error:
             raise MergeError(str(error)) from None
         if how in ("right", "right_anti"):
             made = with_common_keys(made, [ours, other], [one for one, beside in pairs if one == beside])
-        if how == "outer" and left_index and right_index:
+        if unites_indexes:
             made = with_categories_of(made, [ours, other])
         elif how == "outer":
             made = in_order_of_categories(made, named, labels.suffixes)
@@ -379,6 +382,8 @@ def comparable_categories(keys: list[Any], names: list[Any], are_one_column: boo
     if any(has_strings(one) and has_numbers(other) for one, other in (keys, keys[::-1])):
         return [as_objects(as_values(key) if is_category(key) else key) for key in keys]
     convert = values_beside_strings if any(holds_strings(key.dtype) for key in keys) else as_values
+    if convert is values_beside_strings and any(is_category(key) and not has_strings(key) for key in keys):
+        return [convert(key) if is_category(key) else key for key in keys]
     are_unknown = all(map(is_category, keys)) and not all(knows_categories(key.dtype) for key in keys)
     if are_one_column or not are_unknown and not any(map(is_index, names)):  # the library compares known categories of columns
         return as_values_unless_equal(keys, convert)

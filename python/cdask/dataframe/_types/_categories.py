@@ -101,6 +101,12 @@ def has_numeric_categories(column: Any) -> bool:
     return categories.dtype.kind in ("biufmM" if INFERS_CSV_CATEGORIES else "mM") and len(categories) > 0
 
 
+def has_encoded_categories(column: Any) -> bool:
+    """Whether they are numbers, bools, dates or times, which the library encodes as strings and can decode."""
+    categories = categories_like(column)
+    return len(categories) > 0 and (categories.dtype.kind in "biufmM" or categories.inferred_type == "date")
+
+
 def as_values(column: Any) -> Any:
     """A column of categories as the values that they are; those that the library has not, such as intervals, as objects."""
     categories = categories_like(column)

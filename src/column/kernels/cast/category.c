@@ -1,8 +1,10 @@
 #include "column/kernels/cast/category.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "column/kernels/cast/category_keys.h"
 #include "column/kernels/elementwise/elementwise.h"
 #include "column/kernels/sort/row_key.h"
 #include "column/kernels/sort/row_key_number.h"
@@ -211,6 +213,74 @@ bool category_number(const struct view *category, int64_t row, int64_t *whole, d
     if (type == DK_TEXT)
         return false;
     return *is_float ? key_read_float(&reader, number) : key_read_whole(&reader, whole);
+}
+
+/* ---- join keys ---- */
+
+#define LOW_PART     2048 /* a double holds every 64-bit multiple of it */
+#define JOIN_KEY_MAX (2 + 2 * sizeof(struct key_cell))
+
+/* Splits a value into two doubles whose sum it is exactly. False: the row key is malformed. */
+static bool split_value(struct key_reader *reader, dk_type type, double parts[2])
+{
+    int64_t whole = 0;
+    if (type_is_float(type)) {
+        if (!key_read_float(reader, &parts[0]))
+            return false;
+        parts[1] = isfinite(parts[0]) ? fmod(parts[0], LOW_PART) : 0;
+        parts[0] -= parts[1];
+        return true;
+    }
+    if (!key_read_whole(reader, &whole))
+        return false;
+    int64_t low = type == DK_UINT64 ? (int64_t)((uint64_t)whole % LOW_PART) : whole % LOW_PART;
+    parts[0] = type == DK_UINT64 ? (double)(uint64_t)(whole - low) : (double)(whole - low);
+    parts[1] = (double)low;
+    return true;
+}
+
+/* Values of different families are never equal. Times of all units are stored in nanoseconds. */
+static char family_of(dk_type type)
+{
+    if (type_base(type) == DK_TIMESTAMP)
+        return type_zone(type) ? 'Z' : 'T';
+    return type_is_temporal(type) ? 'D' : 'N';
+}
+
+static struct word join_key_of(struct word word, char room[JOIN_KEY_MAX])
+{
+    size_t begin = 0, nbytes = 0;
+    double parts[2] = {0};
+    dk_type type = type_plain(read_head(word, &begin));
+    if (type == DK_TEXT)
+        return word;
+    const unsigned char *bytes = (const unsigned char *)word.bytes;
+    if (!split_value(&(struct key_reader){bytes + begin, bytes + word.nbytes}, type, parts))
+        return word;
+    room[nbytes++] = WORD_MARK;
+    room[nbytes++] = family_of(type);
+    for (int i = 0; i < 2; i++) {
+        struct key_cell cell = key_of_float(parts[i]);
+        memcpy(room + nbytes, cell.bytes, cell.nbytes);
+        nbytes += cell.nbytes;
+    }
+    return (struct word){room, nbytes};
+}
+
+dk_status category_join_keys(const struct view *category, struct vec *out)
+{
+    DK_TRY(vec_reset(out, 0));
+    DK_TRY(vec_reserve(out, category->nrows));
+    for (int64_t i = 0; i < category->nrows; i++) {
+        char room[JOIN_KEY_MAX];
+        if (view_is_null(category, i)) {
+            DK_TRY(vec_append_null(out));
+            continue;
+        }
+        struct word key = join_key_of(word_at(category, i), room);
+        DK_TRY(vec_append_text(out, key.bytes, key.nbytes));
+    }
+    return DK_OK;
 }
 
 /* ---- tables ---- */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "column/kernels/cast/category.h"
 #include "frame/ops/join/join.h"
 #include "frame/ops/make_table.h"
 
@@ -30,11 +31,28 @@ static dk_status take_theirs(const struct making *self, struct column *column, s
                        self->joined->nrows, out, err);
 }
 
+/* Categories of two types in one column would be read as strings. */
+static dk_status check_categories(const struct column *ours, const struct column *theirs,
+                                  dk_error *err)
+{
+    if (!ours->dictionary || !theirs->dictionary)
+        return DK_OK;
+    dk_type a = category_type(&ours->dictionary->view),
+            b = category_type(&theirs->dictionary->view);
+    if (a == b || a == DK_TEXT || b == DK_TEXT)
+        return DK_OK;
+    return error_set(err, DK_ETYPE,
+                     "merge: the key of an outer join cannot have categories of both %s and %s: "
+                     "convert both sides to one type with astype()",
+                     dk_type_name(a), dk_type_name(b));
+}
+
 /* Of ours where there is such a row, else of theirs. */
 static dk_status take_both(const struct making *self, struct column *ours, struct column *theirs,
                            struct column **out, dk_error *err)
 {
     const struct joined *joined = self->joined;
+    DK_TRY(check_categories(ours, theirs, err));
     if (!joined->ours)
         return take_ours(self, ours, out, err);
     size_t nbytes = (size_t)joined->nrows * sizeof(int64_t);

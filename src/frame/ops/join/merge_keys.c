@@ -3,6 +3,7 @@
 #include "column/types/label.h"
 #include "frame/expr/build.h"
 #include "frame/expr/category_values.h"
+#include "frame/expr/integer_keys.h"
 #include "frame/expr/nullable.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/unset.h"
@@ -57,27 +58,47 @@ static bool has_unknown_categories(dk_context *dk, const struct col *column)
     return type.id == DK_ID_CATEGORY && !type_knows_categories(&type);
 }
 
+static bool is_categorical(const struct col *column)
+{
+    return type_base(column->type) == DK_CATEGORY;
+}
+
+/* The types of both keys' values. A Hive key such as month=01 becomes integers beside numbers. */
+static dk_status find_value_types(struct merge *merge, struct merge_key *key, dk_type types[2],
+                                  dk_error *err)
+{
+    for (int side = 0; side < 2; side++) {
+        if (category_value_type(merge->dk, key->values[side], &types[side]) != DK_OK)
+            return error_nomem(err);
+    }
+    for (int side = 0; side < 2; side++) {
+        if (!is_categorical(key->values[side]) || !key->values[side]->integer_key ||
+            type_plain(types[side]) != DK_TEXT || !type_is_number(type_plain(types[1 - side])))
+            continue;
+        DK_TRY(integer_key_as_number(merge->dk, &key->values[side], err));
+        types[side] = key->values[side]->type;
+    }
+    return DK_OK;
+}
+
 /* A category is compared as a string that has the type of its value. So categories of numbers,
  * bools or times become their values, unless the other side has categories of the same type.
  * type_common() does that for the known categories of columns. */
-static dk_status decode_categories(struct merge *merge, struct merge_key *key, bool are_indexes,
-                                   dk_error *err)
+static dk_status decode_categories(struct merge *merge, struct merge_key *key,
+                                   const dk_type types[2], dk_error *err)
 {
-    dk_type types[2];
+    bool are_indexes = key->numbers[0] < 0 && key->numbers[1] < 0;
     int ncategorical = 0;
     if (!are_indexes && !has_unknown_categories(merge->dk, key->values[0]) &&
         !has_unknown_categories(merge->dk, key->values[1]))
         return DK_OK;
     for (int side = 0; side < 2; side++) {
-        ncategorical += type_base(key->values[side]->type) == DK_CATEGORY;
-        if (category_value_type(merge->dk, key->values[side], &types[side]) != DK_OK)
-            return error_nomem(err);
-        if (type_plain(types[side]) == DK_TEXT)
+        ncategorical += is_categorical(key->values[side]);
+        if (type_plain(types[side]) == DK_TEXT || types[side] == DK_CATEGORY)
             return DK_OK;
     }
     bool are_alike = ncategorical == 2 && type_plain(types[0]) == type_plain(types[1]);
-    /* An outer join has the compared keys as its index. Dates could not become categories again. */
-    bool is_shown = are_indexes && merge->how == HOW_OUTER && !type_is_date(types[0]);
+    bool is_shown = are_indexes && merge->how == HOW_OUTER; /* its index has the compared keys */
     if (!ncategorical || (are_alike && !is_shown) ||
         type_common(merge->dk, types[0], types[1], COMBINE_KEYS) == DK_TYPE_COUNT)
         return DK_OK;
@@ -90,13 +111,55 @@ static dk_status decode_categories(struct merge *merge, struct merge_key *key, b
     return DK_OK;
 }
 
+/* The function that makes the compared strings of a side's categories. `types` are those of the
+ * values. */
+static const char *choose_category_strings(const struct merge *merge, const struct merge_key *key,
+                                           const dk_type types[2], int side)
+{
+    bool are_indexes = key->numbers[0] < 0 && key->numbers[1] < 0;
+    bool is_shown = are_indexes &&
+                    (merge->how == HOW_OUTER || type_without_categories(key->values[0]->type) !=
+                                                    type_without_categories(key->values[1]->type));
+    if (type_plain(types[side]) == DK_TEXT)
+        return "words";
+    if (is_shown)
+        return "category_index";
+    bool is_open = types[0] == DK_CATEGORY || types[1] == DK_CATEGORY;
+    return is_open && type_plain(types[1 - side]) != DK_TEXT ? "category_key" : "words";
+}
+
+/* Categories are compared before their cast to strings, after which 1 would match "1". */
+static dk_status compare_in_type(struct merge *merge, struct merge_key *key, dk_type type,
+                                 const dk_type value_types[2], dk_error *err)
+{
+    const struct merge_key given = *key;
+    bool differ = type_plain(given.values[0]->type) != type_plain(given.values[1]->type);
+    bool has_strings = type_plain(type) == DK_TEXT && !type_is_foreign(type);
+    for (int side = 0; side < 2; side++) {
+        const struct col *own = given.values[side], *values = NULL;
+        DK_TRY(cast_column(merge->dk, own, type, &values, err));
+        if (differ || type_is_logical(type) || is_categorical(own))
+            key->values[side] = values;
+        if (has_strings && is_categorical(own) && type_plain(value_types[side]) != DK_TEXT)
+            values = own;
+        key->compared[side] = values;
+        if (!is_categorical(values))
+            continue;
+        const char *name = choose_category_strings(merge, &given, value_types, side);
+        DK_TRY(column_call(merge->dk, function_find(name), &values, 1, &key->compared[side], err));
+    }
+    return DK_OK;
+}
+
 static dk_status type_keys(struct merge *merge, dk_error *err)
 {
     for (int32_t i = 0; i < merge->nkeys; i++) {
         struct merge_key *key = &merge->keys[i];
         bool are_indexes = key->numbers[0] < 0 && key->numbers[1] < 0;
         DK_TRY(type_missing_key(merge, key, err));
-        DK_TRY(decode_categories(merge, key, are_indexes, err));
+        dk_type value_types[2] = {0};
+        DK_TRY(find_value_types(merge, key, value_types, err));
+        DK_TRY(decode_categories(merge, key, value_types, err));
         dk_type types[2] = {key->values[0]->type, key->values[1]->type};
         for (int side = 0; side < 2 && are_indexes; side++) /* each keeps its own categories */
             types[side] = type_without_categories(types[side]);
@@ -113,18 +176,10 @@ static dk_status type_keys(struct merge *merge, dk_error *err)
                 "of them with astype()",
                 logical_type_name(types[0]).text, logical_type_name(types[1]).text,
                 key->name ? key->name : "");
-        if (types_differ_in_sign(types[0], types[1])) {
+        if (types_differ_in_sign(types[0], types[1]))
             DK_TRY(compare_integers(merge, key, type, err));
-            continue;
-        }
-        for (int side = 0; side < 2; side++) {
-            const struct col *values = NULL;
-            DK_TRY(cast_column(merge->dk, key->values[side], type, &values, err));
-            DK_TRY(compared_column(merge->dk, values, &key->compared[side], err));
-            if (type_plain(types[0]) != type_plain(types[1]) || type_is_logical(type) ||
-                type_base(types[side]) == DK_CATEGORY)
-                key->values[side] = values;
-        }
+        else
+            DK_TRY(compare_in_type(merge, key, type, value_types, err));
     }
     return DK_OK;
 }
@@ -300,12 +355,36 @@ static dk_status add_levels(struct merge *merge, const dk_merge_options *options
     return DK_OK;
 }
 
+/* Two indexes of several levels are compared as row keys, which have the types of categories. */
+static dk_status check_level_categories(struct merge *merge, dk_error *err)
+{
+    struct index_fields fields = merge->sides[0].expression->rows->index_fields;
+    for (int32_t i = 0; i < fields.nlevels; i++) {
+        dk_type types[2] = {DK_TEXT, DK_TEXT};
+        for (int side = 0; side < 2 && type_base(fields.levels[i].type) == DK_CATEGORY; side++) {
+            dk_frame level = index_level(merge->sides[side], i);
+            DK_TRY(frame_check(level, err));
+            struct logical_type type = type_lookup(merge->dk, level.expression->columns[0]->type);
+            if (type.categories)
+                types[side] = type_plain(type.value_type);
+        }
+        if (types[0] != types[1] && types[0] != DK_TEXT && types[1] != DK_TEXT)
+            return error_set(
+                err, DK_EINVAL,
+                "merge: level %d has categories of %s on one side and of %s on the other: "
+                "convert the levels to columns with reset_index()",
+                (int)i, dk_type_name(types[0]), dk_type_name(types[1]));
+    }
+    return DK_OK;
+}
+
 dk_status merge_find_keys(struct merge *merge, const dk_merge_options *options, dk_error *err)
 {
     DK_TRY(check_options(options, err));
     if (options->left_index && options->right_index) {
         DK_TRY(
             check_levels(merge->sides[0].expression->rows, merge->sides[1].expression->rows, err));
+        DK_TRY(check_level_categories(merge, err));
         return merge_add_key(merge, NULL, NULL, err);
     }
     for (size_t i = 0; i < options->on.count; i++)
