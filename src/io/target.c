@@ -246,11 +246,12 @@ static dk_status check_schema(const struct target *target, const struct encoded 
     if (schema->ncolumns != other->ncolumns || target->nlevels != rows->nlevels)
         return error_set(err, DK_ETYPE, "%s: one partition has %d columns, and another has %d",
                          target->path, (int)schema->ncolumns, (int)other->ncolumns);
-    /* Text has no types, and the categories of an empty partition's level have none either. */
+    /* Text has no types, and the categories of a partition without values have none either. */
     int32_t first = target->type->index_position == INDEX_FIRST ? target->nlevels : 0;
     for (int32_t i = first; i < schema->ncolumns; i++) {
         dk_type type = schema->columns[i]->view.type, found = other->columns[i]->view.type;
-        if (type != found)
+        if (type != found &&
+            !(target->type->is_text && (type == DK_CATEGORY || found == DK_CATEGORY)))
             return error_set(err, DK_ETYPE,
                              "%s: column '%s' has %s in one partition and %s in another: change it "
                              "with astype()",

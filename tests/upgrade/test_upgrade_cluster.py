@@ -70,8 +70,12 @@ DATAFRAMES = [
     "df.merge(df, on='k').compute()", "df.sort_values('s').compute()", "df.map_partitions(lambda part: part[::-1]).compute()",
     "dd.read_csv(at / 'in.csv').compute()", "dd.read_parquet(at / 'in.parquet').compute()",
     "dd.read_json(at / 'in.json').compute()", "df.to_parquet(at / 'out') or pd.read_parquet(at / 'out')",
-    "pd.read_csv(df.to_csv(at / 'out.csv', single_file=True)[0])",
 ]
+# The workers encode the rows, and the client writes the header.
+SINGLE_FILES = [write.format(rows)
+                for rows in ("df", "df[df.k > 1]", "df.set_index('s')", "df.groupby(['k', 's']).size().to_frame('n')")
+                for write in ("open({}.to_csv(at / 'out.csv', single_file=True)[0]).read()",
+                              "{}.to_feather(at / 'out') or pd.read_feather(at / 'out')")]
 CLUSTERS: list[Any] = []
 
 
@@ -103,7 +107,7 @@ def addresses(old: Build, new: Build) -> Iterator[dict[str, str]]:
     new(close_cluster)
 
 
-@pytest.mark.parametrize("source", TASKS + DATAFRAMES)
+@pytest.mark.parametrize("source", TASKS + DATAFRAMES + SINGLE_FILES)
 def test_old_client_with_new_workers(old: Build, new: Build, addresses: dict[str, str], source: str, tmp_path: Path) -> None:
     before, after = (old(run, source, address, tmp_path / name) for name, address in addresses.items())
     if isinstance(before, Failure):

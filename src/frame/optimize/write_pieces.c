@@ -87,7 +87,7 @@ static const struct rowset *stage_pieces(struct dag *dag, const struct rowset *w
 static const struct rowset *assemble_pieces(struct dag *dag, const struct rowset *write,
                                             const struct rowset *staged, const int64_t *firsts)
 {
-    const char *encoder = read_write_plan(dag, write).file.encoder;
+    const char *encoder = read_write_plan(dag, write).conformer;
     dk_frame lists = pieces_as_partitions(frame_of_table(dag->dk, staged, write->table), firsts,
                                           write->npartitions, NULL);
     struct call call = *write->call;

@@ -64,7 +64,7 @@ static dk_status assemble_files(struct committing *state, dk_error *err)
     struct written_file *files = state->written.data;
     size_t count = state->written.count, nfiles = 0;
     qsort(files, count, sizeof(*files), compare_by_folder);
-    if (state->job.plan.file.encoder)
+    if (state->job.plan.conformer)
         DK_TRY(committing_conform(state, NULL, err));
     for (size_t first = 0, end = 0; first < count; first = end) {
         while (end < count && strcmp(files[first].path, files[end].path) == 0)

@@ -212,7 +212,7 @@ static dk_status plan_commit(struct dataset *dataset, dk_error *err)
     DK_TRY(look_at_folder(dataset, err));
     const struct dataset_file *last = parquet_dataset_last(&dataset->old, &number);
     drop_new_placeholder(committing, last != NULL);
-    if (plan->file.encoder)
+    if (plan->conformer)
         DK_TRY(committing_conform(committing, plan->append && last ? last->path : NULL, err));
     if (plan->append && last && committing->written.count)
         DK_TRY(check_appended(dataset, last, err));

@@ -262,6 +262,21 @@ static dk_status prepare_append(struct building *building, dk_error *err)
                 : DK_OK;
 }
 
+/* Python ends the metadata with this key if its encoder only gives the library's files one schema.
+ */
+static void choose_encoder(struct write_plan *plan, const char *function)
+{
+    dk_names *pairs = &plan->file.metadata;
+    bool only_conforms = function && pairs->count >= 2 &&
+                         strcmp(pairs->names[pairs->count - 2], "cdask.conform_only") == 0;
+    plan->conformer = function;
+    plan->file.encoder = only_conforms ? NULL : function;
+    if (only_conforms)
+        pairs->count -= 2;
+    else if (function)
+        plan->file.compression = "none";
+}
+
 static dk_status make_plan(struct building *building, const char *folder, dk_error *err)
 {
     const dk_to_parquet_options *options = building->options;
@@ -282,8 +297,7 @@ static dk_status make_plan(struct building *building, const char *folder, dk_err
         DK_TRY(storage_find(building->arena.memory, &plan->storage, err));
     else /* before the rows are computed; the commit checks any folder */
         DK_TRY(lake_check_folder(building->arena.memory, plan->target, false, err));
-    if ((plan->file.encoder = options->encoder))
-        plan->file.compression = "none";
+    choose_encoder(plan, options->encoder);
     if (options->partition_on.count)
         DK_TRY(place_keys(building, err));
     DK_TRY(write_check_frame(building->frame, options->encoder, (int32_t)plan->keys.count, err));

@@ -57,7 +57,7 @@ dk_status write_job_index(const struct write_job *job, dk_table *rows, dk_table 
 static dk_status call_encoder(const struct write_job *job, const dk_value *all, size_t count,
                               dk_value *out, dk_error *err)
 {
-    const char *name = job->plan.file.encoder;
+    const char *name = write_plan_function(&job->plan);
     dk_task inner = *job->task;
     inner.function = registry_find(&inner.context->registry, name);
     inner.arguments = NULL; /* these are not the encoder's to let go */
@@ -79,7 +79,7 @@ dk_status write_job_call(const struct write_job *job, const dk_value *args, size
     if (out->kind == DK_KIND_BYTES || (may_be_null && out->kind == DK_KIND_NULL))
         return DK_OK;
     error_set(err, DK_ETYPE, "the encoder %s gave a value of kind %s, not bytes",
-              job->plan.file.encoder, dk_kind_name(out->kind));
+              write_plan_function(&job->plan), dk_kind_name(out->kind));
     dk_value_unref(*out);
     return DK_ETYPE;
 }

@@ -105,9 +105,9 @@ dk_frame write_files(dk_frame frame, struct write_plan *plan, dk_names names,
                             written_table(memory, NULL, 0, true, &staged_meta) != DK_OK ||
                             written_table(memory, NULL, 0, false, &meta) != DK_OK))
         status = error_nomem(&err);
-    dk_frame written = status == DK_OK
-                           ? build_graph(frame, plan->file.encoder, shared, staged_meta, meta)
-                           : frame_error(frame.dk, &err);
+    dk_frame written =
+        status == DK_OK ? build_graph(frame, write_plan_function(plan), shared, staged_meta, meta)
+                        : frame_error(frame.dk, &err);
     for (int i = 0; i < COMMIT_NARGS; i++)
         dk_value_unref(shared[i]);
     dk_table_unref(staged_meta);

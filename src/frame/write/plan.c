@@ -2,6 +2,7 @@
 
 #include "column/levels.h"
 #include "column/nested/type.h"
+#include "frame/exec/sender.h"
 #include "frame/expr/logical.h"
 #include "frame/expr/unset.h"
 #include "graph/task.h"
@@ -64,8 +65,10 @@ dk_status write_plan_put(const struct write_plan *plan, struct memory *memory, d
 {
     struct writer bytes;
     writer_init(&bytes, memory);
+    sender_put(&bytes);
     PLAN_STRINGS(PUT_STRING)
     PLAN_NUMBERS(PUT_NUMBER)
+    writer_text(&bytes, plan->conformer);
     writer_u64(&bytes, plan->old_schema.nbytes);
     if (plan->old_schema.nbytes)
         writer_put(&bytes, plan->old_schema.bytes, plan->old_schema.nbytes);
@@ -94,27 +97,31 @@ static dk_status get_names(struct cursor *in, struct arena *arena, dk_names *out
 }
 
 /* Reads the members that need no memory, and returns a cursor after them. */
-static struct cursor get_plain_members(dk_value value, struct write_plan *out)
+static struct cursor get_plain_members(dk_value value, struct write_plan *out, const char **sender)
 {
     size_t nbytes = 0;
     const char *bytes = value.kind == DK_KIND_BYTES ? dk_value_data(value, &nbytes) : "";
     struct cursor in = {bytes, bytes + nbytes, false};
-    *out = (struct write_plan){0};
+    *sender = sender_get(&in);
+    *out = (struct write_plan){.is_unversioned = cursor_left(&in) == nbytes};
     PLAN_STRINGS(GET_STRING)
     PLAN_NUMBERS(GET_NUMBER)
+    out->conformer = out->is_unversioned ? out->file.encoder : cursor_text(&in);
     return in;
 }
 
 bool write_plan_can_assemble(dk_value value)
 {
     struct write_plan plan;
-    (void)get_plain_members(value, &plan);
+    const char *sender = NULL;
+    (void)get_plain_members(value, &plan, &sender);
     return plan.kind == WRITE_DATASET && !plan.is_unstaged;
 }
 
 dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan *out, dk_error *err)
 {
-    struct cursor in = get_plain_members(value, out);
+    const char *sender = NULL;
+    struct cursor in = get_plain_members(value, out, &sender);
     out->old_schema.nbytes = cursor_u64(&in);
     out->old_schema.bytes = cursor_skip(&in, out->old_schema.nbytes);
     if (get_names(&in, arena, &out->file.metadata) != DK_OK ||
@@ -128,7 +135,7 @@ dk_status write_plan_get(dk_value value, struct arena *arena, struct write_plan 
     bool is_valid = !in.overrun && out->target && out->nullables && staging_is_id(out->id) &&
                     (unsigned)out->kind <= WRITE_DATASET && out->keys.count <= ROW_KEY_MAX &&
                     out->first_number >= 0 && out->first_number < INT64_MAX / 2;
-    return is_valid ? DK_OK : task_wrong_arguments("frame.write", err);
+    return is_valid ? DK_OK : sender_explain(sender, task_wrong_arguments("frame.write", err), err);
 }
 
 dk_status write_plan_staging(const struct write_plan *plan, struct staging *out, dk_error *err)

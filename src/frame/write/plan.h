@@ -27,6 +27,7 @@ struct write_plan {
     const char *nullables;  /* as of parquet_write(), for all columns of the frame */
     const char *types;      /* as logical_types_text() writes them; NULL: all are plain */
     const char *precisions; /* as of csv_format_with(); NULL: each partition has its own */
+    bool is_unversioned;    /* it comes from 0.2.2879 or earlier */
     bool is_numbered;       /* the index only counts the rows, and need not be a column */
     int32_t npartitions;
     bool is_unstaged;       /* tasks write to the final names: see io/commit/unstaged.h */
@@ -36,6 +37,7 @@ struct write_plan {
     uint64_t owner_home;   /* staging_home_id() */
     uint64_t owner_mounts; /* staging_mounts_id() */
     /* Of a dataset: */
+    const char *conformer;  /* the task function that gives all files one schema; NULL: none */
     const char *index_name; /* for an index without a name; NULL: the usual one */
     struct word old_schema; /* as in encoding_hints */
     dk_names keys;          /* partition_on; these are the frame's last columns */
@@ -73,5 +75,11 @@ dk_status write_check_frame(dk_frame frame, const char *encoder, int32_t nkeys,
 dk_status strings_value(struct memory *memory, dk_names strings, dk_value *out) DK_NODISCARD;
 /* Item `i` of such a list; NULL: there is none. */
 const char *string_at(dk_value list, size_t i);
+
+/* The program's task function that this write calls; NULL: none. */
+static inline const char *write_plan_function(const struct write_plan *plan)
+{
+    return plan->conformer ? plan->conformer : plan->file.encoder;
+}
 
 #endif

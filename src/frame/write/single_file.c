@@ -1,5 +1,6 @@
 /* All partitions in one file. Tasks encode a few at a time, and this process writes them in order:
  * so the file may be a pipe, workers need not see it, and memory does not grow with the rows. */
+#include "column/levels.h"
 #include "column/logical/annotation.h"
 #include "frame/expr/build.h"
 #include "frame/ops/repartition/pieces.h"
@@ -38,9 +39,10 @@ static dk_status lend_bytes(struct writer *bytes, dk_value *out)
     return value_lent(memory, DK_KIND_BYTES, lent, nbytes, out);
 }
 
-enum { SCHEMA, NLEVELS, NROWS, TEXT_NBYTES, CRC, NOTES, BYTES, NPARTS };
+enum { SCHEMA, NROWS, TEXT_NBYTES, CRC, NOTES, BYTES, NLEVELS, NPARTS };
 
-static dk_status put_encoded(struct memory *memory, struct encoded *encoded, dk_value *out)
+static dk_status put_encoded(struct memory *memory, struct encoded *encoded, size_t nitems,
+                             dk_value *out)
 {
     dk_value items[NPARTS] = {[SCHEMA] = dk_value_table(dk_table_ref(encoded->schema)),
                               [NLEVELS] = dk_value_int(encoded->nlevels),
@@ -51,7 +53,7 @@ static dk_status put_encoded(struct memory *memory, struct encoded *encoded, dk_
     if (status == DK_OK)
         status = lend_bytes(&encoded->bytes, &items[BYTES]);
     if (status == DK_OK)
-        return value_list(memory, items, NPARTS, out);
+        return value_list(memory, items, nitems, out);
     for (int i = 0; i < NPARTS; i++)
         dk_value_unref(items[i]);
     return status;
@@ -69,8 +71,8 @@ static struct writer borrow_bytes(dk_value value)
 
 static dk_status write_encoded(struct target *target, dk_value value, dk_error *err)
 {
-    static const dk_kind kinds[NPARTS] = {DK_KIND_TABLE, DK_KIND_INT,   DK_KIND_INT,  DK_KIND_INT,
-                                          DK_KIND_INT,   DK_KIND_BYTES, DK_KIND_BYTES};
+    static const dk_kind kinds[NPARTS] = {DK_KIND_TABLE, DK_KIND_INT,   DK_KIND_INT, DK_KIND_INT,
+                                          DK_KIND_BYTES, DK_KIND_BYTES, DK_KIND_INT};
     size_t count = 0;
     const dk_value *items = dk_value_items(value, &count);
     for (size_t i = 0; i < NPARTS; i++) {
@@ -105,12 +107,50 @@ static dk_status write_parts(struct target *target, dk_value parts, dk_error *er
 
 enum { ENCODE_PLAN, ENCODE_PARTITION, ENCODE_ARGUMENT, ENCODE_ROWS, ENCODE_NARGS };
 
-static dk_status append_part(void *values, struct encoded *part, dk_error *err)
+/* The schema with its levels as the index again. */
+static dk_status restore_index(const struct encoded *part, enum index_position position,
+                               dk_table **out)
 {
+    const dk_table *flat = part->schema;
+    int32_t nlevels = part->nlevels, ncolumns = flat->ncolumns - nlevels;
+    int32_t level = position == INDEX_FIRST ? 0 : ncolumns,
+            first = position == INDEX_FIRST ? nlevels : 0;
+    const char *const *names = (const char *const *)flat->names;
+    dk_table *levels = NULL, *index = NULL;
+    DK_TRY(table_new(flat->memory, 0, nlevels, names + level, flat->columns + level, names[level],
+                     flat->columns[level], false, &levels));
+    dk_status status = nlevels > 1 ? levels_gather(levels, nlevels, &index) : DK_OK;
+    const dk_table *like = index ? index : levels;
+    if (status == DK_OK)
+        status = table_new_indexed(flat->memory, 0, ncolumns, names + first, flat->columns + first,
+                                   like->index_fields, like->index, flat->is_series, out);
+    dk_table_unref(index);
+    dk_table_unref(levels);
+    return status;
+}
+
+struct parts {
+    struct vector *values;
+    const struct write_plan *plan;
+    const struct target_type *type;
+};
+
+/* Clients up to 0.2.2879 take no NLEVELS, and expect the levels as the schema's index. */
+static dk_status append_part(void *self, struct encoded *part, dk_error *err)
+{
+    const struct parts *parts = self;
+    bool is_old = parts->plan->is_unversioned;
     dk_value value;
-    if (put_encoded(part->schema->memory, part, &value) != DK_OK)
+    if (is_old && part->nlevels) {
+        dk_table *indexed = NULL;
+        if (restore_index(part, parts->type->index_position, &indexed) != DK_OK)
+            return error_nomem(err);
+        dk_table_unref(part->schema);
+        part->schema = indexed;
+    }
+    if (put_encoded(part->schema->memory, part, is_old ? NLEVELS : NPARTS, &value) != DK_OK)
         return error_nomem(err);
-    if (vector_append(values, &value, 1) == DK_OK)
+    if (vector_append(parts->values, &value, 1) == DK_OK)
         return DK_OK;
     dk_value_unref(value);
     return error_nomem(err);
@@ -122,19 +162,21 @@ static dk_status encode_parts(const struct write_job *job, dk_table *rows, struc
 {
     const struct write_plan *plan = &job->plan;
     const struct parallel parallel = task_parallel(job->task, SIBLINGS_UNKNOWN);
+    struct parts parts = {.values = values, .plan = plan};
     struct table_encoding how = {
         .path = plan->target,
         .options = &plan->file,
         .hints = {plan->precisions, plan->nullables, plan->old_schema, false},
         .parallel = &parallel,
         .put = append_part,
-        .self = values};
+        .self = &parts};
     struct encoded encoded;
     DK_TRY(target_find(how.path, how.options, &how.type, err));
+    parts.type = how.type;
     if (!plan->file.encoder)
         return target_encode_table(&how, rows, err);
     DK_TRY(write_job_encode(job, rows, how.path, how.options, &encoded, err));
-    dk_status status = append_part(values, &encoded, err);
+    dk_status status = append_part(&parts, &encoded, err);
     encoded_deinit(&encoded);
     return status;
 }

@@ -328,7 +328,18 @@ struct block {
     int64_t nbody;
 };
 
+/* Encoded rows that wait for the schema. */
+struct held_part {
+    dk_table *schema;
+    char *data; /* their notes, then their bytes; it may be on disk */
+    size_t notes_nbytes;
+    size_t nbytes;
+};
+
 struct state {
+    dk_table *like;     /* the schema, with the first categories that each column has had */
+    struct vector held; /* struct held_part */
+    bool has_schema;
     struct parquet_columns columns;
     struct arrow_field *fields;
     struct text pandas;
@@ -337,6 +348,16 @@ struct state {
     struct vector dictionaries; /* struct block */
     struct vector batches;
 };
+
+static void release_held(struct state *state)
+{
+    const struct held_part *parts = state->held.data;
+    for (size_t i = 0; i < state->held.count; i++) {
+        dk_table_unref(parts[i].schema);
+        memory_free(state->held.memory, parts[i].data, parts[i].notes_nbytes + parts[i].nbytes);
+    }
+    state->held.count = 0;
+}
 
 static void free_state(struct target *target)
 {
@@ -351,6 +372,9 @@ static void free_state(struct target *target)
     vector_deinit(&state->batches);
     text_deinit(&state->pandas);
     parquet_columns_close(&state->columns);
+    release_held(state);
+    vector_deinit(&state->held);
+    dk_table_unref(state->like);
     memory_free(target->memory, state, sizeof(*state));
 }
 
@@ -380,17 +404,26 @@ static dk_status describe_columns(struct target *target, struct state *state, dk
     return state->pandas.failed ? error_nomem(err) : DK_OK;
 }
 
-static dk_status write_schema(struct target *target, dk_table *like, dk_error *err)
+static dk_status new_state(struct target *target, dk_table *like, dk_error *err)
 {
     struct state *state = memory_calloc(target->memory, sizeof(*state));
-    struct writer schema;
     if (!state)
         return error_nomem(err);
     target->state = state;
     text_init(&state->pandas, target->memory);
     vector_init(&state->dictionaries, target->memory, sizeof(struct block));
     vector_init(&state->batches, target->memory, sizeof(struct block));
-    DK_TRY(describe_columns(target, state, like, err));
+    vector_init(&state->held, target->memory, sizeof(struct held_part));
+    state->like = dk_table_ref(like);
+    return DK_OK;
+}
+
+static dk_status write_schema(struct target *target, dk_error *err)
+{
+    struct state *state = target->state;
+    struct writer schema;
+    state->has_schema = true;
+    DK_TRY(describe_columns(target, state, state->like, err));
     writer_init(&schema, target->memory);
     arrow_put_schema(&schema, state->fields, state->columns.count, state->pandas.data);
     dk_status status = schema.failed
@@ -569,24 +602,92 @@ static dk_status write_rows(struct target *target, const struct encoded *rows, d
     return status;
 }
 
+/* ---- waiting for the types of categories ---- */
+
 /* A category without any values has no type yet. */
+static bool is_untyped(const struct column *column)
+{
+    return column->view.type == DK_CATEGORY && !column->view.dictionary->view.nrows;
+}
+
 static bool has_empty_dictionary(const dk_table *table)
 {
     for (int32_t i = 0; i < table->ncolumns; i++) {
-        const struct column *column = table->columns[i];
-        if (column->view.type == DK_CATEGORY && !column->view.dictionary->view.nrows)
+        if (is_untyped(table->columns[i]))
             return true;
     }
     return false;
 }
 
-/* The schema waits for a partition that has rows, or knows the types of its categories. */
+static dk_status learn_categories(struct state *state, const dk_table *schema)
+{
+    dk_table *like = state->like, *learned = NULL;
+    size_t nbytes = (size_t)like->ncolumns * sizeof(struct column *);
+    struct column **columns = memory_alloc(like->memory, nbytes);
+    if (!columns)
+        return DK_ENOMEM;
+    for (int32_t i = 0; i < like->ncolumns; i++)
+        columns[i] = (is_untyped(like->columns[i]) ? schema : like)->columns[i];
+    dk_status status = table_new(like->memory, 0, like->ncolumns, (const char *const *)like->names,
+                                 columns, NULL, NULL, like->is_series, &learned);
+    memory_free(like->memory, columns, nbytes);
+    DK_TRY(status);
+    dk_table_unref(like);
+    state->like = learned;
+    return DK_OK;
+}
+
+static dk_status hold_part(struct state *state, const struct encoded *rows)
+{
+    struct held_part part = {rows->schema, NULL, rows->notes.bytes.count, rows->bytes.bytes.count};
+    if (!part.notes_nbytes || !part.nbytes)
+        return DK_OK;
+    if (!(part.data = memory_alloc_bulk(state->held.memory, part.notes_nbytes + part.nbytes)))
+        return DK_ENOMEM;
+    memcpy(part.data, rows->notes.bytes.data, part.notes_nbytes);
+    memcpy(part.data + part.notes_nbytes, rows->bytes.bytes.data, part.nbytes);
+    if (vector_append(&state->held, &part, 1) != DK_OK) {
+        memory_free(state->held.memory, part.data, part.notes_nbytes + part.nbytes);
+        return DK_ENOMEM;
+    }
+    dk_table_ref(part.schema);
+    return DK_OK;
+}
+
+/* Writes the schema, the first dictionaries, and the rows that have waited for them. */
+static dk_status write_held(struct target *target, dk_error *err)
+{
+    struct state *state = target->state;
+    const struct held_part *parts = state->held.data;
+    DK_TRY(write_schema(target, err));
+    DK_TRY(write_rows(target, &(struct encoded){.schema = state->like}, err));
+    for (size_t i = 0; i < state->held.count; i++) {
+        struct encoded rows = {
+            .schema = parts[i].schema,
+            .notes.bytes = {.data = parts[i].data, .count = parts[i].notes_nbytes},
+            .bytes.bytes = {.data = parts[i].data + parts[i].notes_nbytes,
+                            .count = parts[i].nbytes}};
+        DK_TRY(write_rows(target, &rows, err));
+    }
+    release_held(state);
+    return DK_OK;
+}
+
+/* The schema waits until each categorical column has had a category. */
 static dk_status put_rows(struct target *target, const struct encoded *rows, dk_error *err)
 {
     if (!target->state && !rows->nrows && has_empty_dictionary(rows->schema))
         return DK_OK;
     if (!target->state)
-        DK_TRY(write_schema(target, rows->schema, err));
+        DK_TRY(new_state(target, rows->schema, err));
+    struct state *state = target->state;
+    if (!state->has_schema) {
+        if (state->like != rows->schema && learn_categories(state, rows->schema) != DK_OK)
+            return error_nomem(err);
+        if (has_empty_dictionary(state->like))
+            return hold_part(state, rows) == DK_OK ? DK_OK : error_nomem(err);
+        DK_TRY(write_held(target, err));
+    }
     return write_rows(target, rows, err);
 }
 
@@ -595,10 +696,10 @@ static dk_status put_rows(struct target *target, const struct encoded *rows, dk_
 static dk_status end_stream(struct target *target, dk_error *err)
 {
     static const uint32_t end[] = {UINT32_MAX, 0};
-    if (!target->state) {
-        DK_TRY(write_schema(target, target->schema, err));
-        DK_TRY(write_rows(target, &(struct encoded){.schema = target->schema}, err));
-    }
+    if (!target->state)
+        DK_TRY(new_state(target, target->schema, err));
+    if (!((const struct state *)target->state)->has_schema)
+        DK_TRY(write_held(target, err));
     return target_write(target, end, sizeof(end), err);
 }
 

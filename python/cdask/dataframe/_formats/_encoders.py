@@ -63,7 +63,7 @@ class Encoder:
 
 
 @contextlib.contextmanager
-def encoding_with(encoder: Encoder | None, options: Any) -> Iterator[None]:
+def encoding_with(encoder: Encoder | CategoryConformer | None, options: Any) -> Iterator[None]:
     """Puts an encoder into dk_file_options or dk_to_parquet_options, for calls in the block."""
     if encoder is not None:
         options.encoder, options.encoder_argument = _tasks.register_name("python"), _values.object_value(encoder)
@@ -324,6 +324,43 @@ def schema_of(path: bytes) -> pa.Schema:
         return parquet.read_schema(file)
 
 
+def category_types(schemas: list[pa.Schema]) -> dict[str, pa.DataType]:
+    """The columns that are categorical in some files and have numbers, bools or times in others, with that type."""
+    names = {field.name for schema in schemas for field in schema if pa.types.is_dictionary(field.type)}
+    return {field.name: field.type for schema in schemas for field in schema
+            if field.name in names and pa.types.is_primitive(field.type) and field.type != pa.null()}
+
+
+def with_typed_nulls(table: pa.Table, types: dict[str, pa.DataType]) -> pa.Table:
+    """A partition without any category has been stored with categories of strings."""
+    for i, field in enumerate(table.schema):
+        if field.name in types and pa.types.is_dictionary(field.type) and table.column(i).null_count == len(table):
+            table = table.set_column(i, field.with_type(types[field.name]), pa.nulls(len(table), types[field.name]))
+    return table
+
+
+class CategoryConformer:
+    """Encodes no rows, but applies with_typed_nulls() to the library's files. `options` are those of pyarrow's write_table()."""
+
+    KEY = "cdask.conform_only"  # of the last metadata: see src/frame/write/dataset.c
+
+    def __init__(self, options: dict[str, Any]) -> None:
+        self.options = options
+
+    def run(self, arguments: list[Any]) -> bytes | None:
+        from pyarrow import parquet
+        path, examples, old = arguments
+        types = category_types([schema_of(one) for one in (*examples, old) if one])
+        if not any(field.name in types and pa.types.is_dictionary(field.type) for field in schema_of(path)):
+            return None
+        with open_file(os.fsdecode(path)) as opened, parquet.ParquetFile(opened) as file:
+            notes = {key: value for key, value in file.metadata.metadata.items() if key != b"ARROW:schema"}
+            table = with_typed_nulls(file.read(), types).replace_schema_metadata(notes)
+        parquet.write_table(with_plain_notes(table, [name in types for name in table.column_names]), out := io.BytesIO(),
+                            **self.options)
+        return out.getvalue()
+
+
 class ParquetEncoder(ArrowEncoder):
     """`options` are those of pyarrow's write_table(). `store_schema`: whether files get Arrow's schema."""
 
@@ -362,6 +399,9 @@ class ParquetEncoder(ArrowEncoder):
         from pyarrow import parquet
         try:
             schemas = list(map(schema_of, examples))
+            if types := category_types(schemas):
+                schemas = [pa.schema([one.with_type(types.get(one.name, one.type)) if pa.types.is_dictionary(one.type) else one
+                                      for one in schema]) for schema in schemas]
             common = united(schemas)
             if old is not None:
                 common = stored_like(common, schema_of(old))
@@ -369,7 +409,7 @@ class ParquetEncoder(ArrowEncoder):
                 own = file.schema_arrow
                 if own.types == common.types and list(map(metadata_of, own)) == list(map(metadata_of, common)):
                     return None
-                table = file.read()
+                table = with_typed_nulls(file.read(), types)
             columns = [converted(column, field) for column, field in zip(table.columns, common)]
             changed = [found != of for found, of in zip(table.schema.types, common.types)]
             return self.file_of(with_plain_notes(pa.table(columns, common.with_metadata(table.schema.metadata)), changed))

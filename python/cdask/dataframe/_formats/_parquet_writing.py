@@ -24,7 +24,8 @@ from ..._conversion import _carried, _labels
 from .._calls._arguments import label_list, name_list
 from .._expression._collections import Collection
 from .._types._arrow_backed import arrow_times
-from ._encoders import ParquetEncoder, encoding_with, needs_encoder
+from ._category_types import typed_for_parquet
+from ._encoders import CategoryConformer, ParquetEncoder, encoding_with, needs_encoder
 from ._file_systems import with_storage
 from ._file_types import ARROW_KEYS
 from ._given_schema import given_schema, with_checked_keys
@@ -128,7 +129,7 @@ def with_plain_keys(rows: Any, keys: list[Any]) -> tuple[Any, list[str]]:
     return rows._assigned(strings), [one for name, of in types.items() if of for one in (f"{KEY_TYPE}{keys.index(name)}", of)]
 
 
-def lazy_dataset(frame: Any, folder: Any, options: Any, encoder: ParquetEncoder | None, naming: Naming | None) -> Any:
+def lazy_dataset(frame: Any, folder: Any, options: Any, encoder: Any, naming: Naming | None) -> Any:
     """A lazy dataframe of the files, which writes and commits them when it is computed."""
     if naming:
         options.name_function = naming.callback
@@ -265,6 +266,7 @@ class ParquetWriting(Collection):
         keys = [partition_on] if isinstance(partition_on, (str, int)) else [] if partition_on is None else list(partition_on)
         frame, key_types = with_plain_keys(frame, keys)
         frame = with_checked_keys(frame, keys, schema)
+        frame, has_open_types = typed_for_parquet(frame, write_index, [*keys, *schema.names])
         backed = [str(name) for i in arrow_times(frame) if (name := frame._names()[i]) in keys]
         notes = metadata_list(custom_metadata) + ([ARROW_KEYS, "\n".join(backed)] if backed else [])
         options = _abi.dk_to_parquet_options(
@@ -272,13 +274,16 @@ class ParquetWriting(Collection):
             metadata=name_list(notes + key_types), partition_on=label_list(keys), append=append,
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
         encoder, values = None, frame.drop(columns=keys, errors="ignore") if keys else frame
+        settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
         if schema.names or of_pyarrow or codec == "brotli" or needs_encoder(values, has_nested=True):
             stored = types_to_append(frame, folder) if append else {}
-            settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
             encoder = ParquetEncoder(frame, schema, stored, settings | of_pyarrow, stores_schema(folder, stored))
             options.compression = b"none" if codec == "brotli" else options.compression
         else:
-            options.metadata = name_list(notes + column_indexes(values._names(), frame.columns.name) + key_types)
+            notes += column_indexes(values._names(), frame.columns.name) + key_types
+            if has_open_types:
+                encoder, notes = CategoryConformer(settings), [*notes, CategoryConformer.KEY, ""]
+            options.metadata = name_list(notes)
         naming = None if name_function is None else Naming(name_function)
         written = lazy_dataset(frame, folder, options, encoder, naming)
         if not compute:

@@ -17,6 +17,7 @@ from ..._conversion._pandas_schema import types_with_labels
 from ...delayed import delayed
 from .._expression._collections import Collection
 from .._types._arrow_backed import with_plain_times
+from ._category_types import typed_for_sql
 from ._database import Database, sqlalchemy
 from ._sql_target import Target
 from ._sql_tasks import TableWriter
@@ -119,6 +120,9 @@ class SqlWriting(Collection):
         Decimals are written as NUMERIC with the same precision and scale. Nanoseconds, and decimals that the database would
         round, are an error unless `dtype` names the column.
 
+        Categoricals are written as their values. If only your function's results show their type, the rows are persisted first.
+        With ``compute=False`` the first partition is computed for that instead.
+
         There is no staging table if the user may not create tables, or if `method` is a function. All partitions then wait for
         the last transaction: in temporary files, or on a cluster in memory. The exception is an append whose rows are computed
         without calling Python. It goes directly into the table.
@@ -129,7 +133,7 @@ class SqlWriting(Collection):
         """
         if if_exists not in ("fail", "replace", "append", "delete_rows"):
             raise ValueError(f"{if_exists!r} is not valid for if_exists")
-        rows = with_plain_times(self)
+        rows = with_plain_times(typed_for_sql(self, index, compute))
         example = example_of(rows.to_frame() if rows.ndim == 1 else rows)
         given = given_types(example, dtype)
         options = {"index": index, "index_label": index_label, "dtype": sql_types(example, types_with_labels(rows)) | given}

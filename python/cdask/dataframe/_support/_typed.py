@@ -17,11 +17,12 @@ HAS_FLOATS = "cdask.has_floats"  # in the attrs of a result: the function has re
 class Typed:
     """Runs a call and gives its result the types of `meta`, which pandas gives up where values are missing."""
 
+    objects: Collection[Any] = ()  # the labels of a user's objects, which keep their missing values. Earlier pickles lack it
+
     def __init__(self, call: _tasks.Call, meta: Any, only_missing: bool = False) -> None:
         """`only_missing`: columns keep their type, unless missing values explain it."""
         self.call, self.only_missing = call, only_missing
         self.types = types_of(meta)
-        self.objects: Collection[Any] = ()  # the labels of a user's objects, which keep their missing values
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))

@@ -7,7 +7,7 @@ from typing import Any
 from .... import _abi
 from ...._binding._warnings import advise
 from ...._computing._replay import reads_early
-from ...._conversion import _labels
+from ...._conversion import _axes, _labels
 from .._index_columns import stored_level_names, with_levels_as_columns
 
 
@@ -38,6 +38,9 @@ def with_index_as_columns(call: str, rows: Any, table_columns: Collection[str] |
     """Named levels become the last columns. `table_columns` is None if the rows decide them.   Errors: TypeError, ValueError."""
     if getattr(rows, "ndim", None) != 2 or not hasattr(rows, "npartitions"):
         raise TypeError(f"{call}: expected a lazy DataFrame, not a {type(rows).__name__}")
+    if _axes.has_levels(rows):
+        raise ValueError(f"{call}: the columns are a MultiIndex, and a table's columns have one name each: join the levels, as "
+                         "with df.columns = ['_'.join(map(str, label)) for label in df.columns]")
     if shared := _labels.shared(rows._names()):
         raise ValueError(f"{call}: several columns are called {shared}: rename them")
     levels = dict(zip(stored_level_names(rows), rows._example().index.names))

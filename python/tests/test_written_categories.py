@@ -1,0 +1,76 @@
+"""Writers store categories with the type of their values, also where a partition has none."""
+import sqlite3
+from contextlib import closing
+
+import pandas as pd
+import pyarrow.parquet as pq
+import pytest
+from pyarrow import feather
+
+import cdask.dataframe as dd
+
+TIMES = pd.to_datetime(["2020-01-01 10:00", "2020-01-02 11:00"])
+VALUES = {"integers": pd.array([2**60 + 1, 7]), "floats": [0.5, 1.5], "bools": pd.array([True, False]), "times": TIMES,
+          "zoned": TIMES.tz_localize("Asia/Tokyo"), "dates": TIMES.date, "strings": ["1", "b"]}
+TYPES = {"a": "category", "b": "category"}
+
+
+def table_of(kind):
+    """Each column has only nulls in two of three partitions."""
+    values = pd.Series(VALUES[kind])
+    return pd.DataFrame({"a": values.set_axis([2, 3]), "b": values.set_axis([0, 1]), "n": pd.Series(range(6))})
+
+
+def categorical(table, origin, calls):
+    def convert(part):
+        calls.append(len(part))
+        return part.astype(TYPES)
+
+    rows = dd.from_pandas(table.astype(TYPES) if origin == "known" else table, npartitions=3)
+    if origin == "function":
+        return rows.map_partitions(convert, meta=TYPES | {"n": "int64"})
+    return rows.astype(TYPES).persist() if origin == "persisted" else rows.astype(TYPES)
+
+
+def cases(*origins):
+    """astype("category") makes timestamps of dates."""
+    pairs = [(kind, origin) for kind in VALUES for origin in origins if kind != "dates" or origin in ("known", "function")]
+    return pytest.mark.parametrize(("kind", "origin"), pairs)
+
+
+def values_of(table):
+    return {name: [None if pd.isna(one) else one for one in column] for name, column in table.items()}
+
+
+@cases("cast", "persisted", "function")
+def test_files_with_partitions_of_nulls(tmp_path, kind, origin):
+    table, calls = table_of(kind), []
+    rows = categorical(table, origin, calls)
+    rows.to_feather(tmp_path / "arrow")
+    assert feather.read_table(tmp_path / "arrow", list(table)).to_pydict() == values_of(table)
+    rows.to_csv(tmp_path / "csv", single_file=True, index=False)
+    assert pd.read_csv(tmp_path / "csv").isna().equals(table.isna())
+    for i, (written, options) in enumerate([(rows, {"write_metadata_file": True}), (rows, {"use_dictionary": False}),
+                                            (rows.set_index("a", sort=False), {})]):
+        calls.clear()
+        written.to_parquet(folder := tmp_path / str(i), **options)
+        assert sum(calls) == (6 if origin == "function" else 0)
+        assert pq.read_table(folder, columns=list(table)).to_pydict() == values_of(table)
+        assert len(pd.read_parquet(folder)) == 6 and dd.read_parquet(folder).compute().b.count() == 2
+
+
+@cases("known", "cast", "function")
+def test_a_database_gets_the_values(tmp_path, kind, origin):
+    pytest.importorskip("sqlalchemy")
+    table, calls, dumps = table_of(kind), [], []
+    for i, rows in enumerate([dd.from_pandas(table, npartitions=3), categorical(table, origin, calls)]):
+        rows.set_index("a", sort=False).to_sql("t", f"sqlite:///{tmp_path}/{i}")
+        with closing(sqlite3.connect(tmp_path / str(i))) as database:
+            dumps.append(list(database.iterdump()))
+    assert dumps[1] == dumps[0] and sum(calls) == (6 if origin == "function" else 0)
+
+
+def test_a_table_refuses_levels_of_columns(tmp_path):
+    pytest.importorskip("deltalake")
+    with pytest.raises(ValueError, match="to_delta: the columns are a MultiIndex"):
+        dd.from_pandas(table_of("floats")).groupby("n").agg(["min", "max"]).to_delta(tmp_path)
