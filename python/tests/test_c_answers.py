@@ -13,6 +13,7 @@ import cdask.dataframe as dd
 from cdask import _abi, _context
 from cdask.dataframe._calls._arguments import name_list
 from cdask.dataframe._expression._kinds import new_frame
+from cdask.distributed import Client
 
 
 def read_in_c(function, path):
@@ -74,6 +75,15 @@ def test_a_functions_categories_are_joined_by_value(left, right, on_index):
     for is_hidden in (False, True):
         sides = categorical_side(left, "x", on_index, True), categorical_side(right, "y", on_index, is_hidden)
         assert pairs_of(merged_in_c(*sides, "inner", on_index)) == [(2, 3), (3, 2)]
+
+
+def test_categories_that_a_cluster_holds(tmp_path):
+    with Client(n_workers=1, dashboard_address=None):
+        sides = [categorical_side(pd.Index(keys, of), name, False, True).persist()
+                 for keys, of, name in (([1, 2, 3], "int32", "x"), ([4, 3, 2], "float64", "y"))]
+        assert pairs_of(merged_in_c(*sides, "inner")) == [(2, 3), (3, 2)]
+        sides[0].to_parquet(tmp_path)
+    assert pd.read_parquet(tmp_path).key.tolist() == [1, 2, 3]
 
 
 def test_outer_joins_of_a_functions_categories():

@@ -70,6 +70,12 @@ def test_a_database_gets_the_values(tmp_path, kind, origin):
     assert dumps[1] == dumps[0] and sum(calls) == (6 if origin == "function" else 0)
 
 
+def test_later_categories_are_not_cut_to_the_first_type(tmp_path):
+    rows = dd.from_map(lambda value: pd.DataFrame({"a": pd.Categorical([value])}), [1, 2.5], meta={"a": "category"})
+    rows.persist().to_parquet(tmp_path)
+    assert pq.read_table(tmp_path / "part.1.parquet")["a"].to_pylist() == [2.5]
+
+
 def test_a_table_refuses_levels_of_columns(tmp_path):
     pytest.importorskip("deltalake")
     with pytest.raises(ValueError, match="to_delta: the columns are a MultiIndex"):

@@ -9,7 +9,8 @@ from ... import _abi, _tasks
 from ..._computing._portable import steps_of
 from ..._conversion._dtypes import knows_categories
 from ..._support._pandas_versions import holds_strings
-from .._calls._hive_keys import categorical_columns
+from .._calls._hive_keys import categorical_columns, is_integer_key
+from .._calls._native import made_of
 from .._expression._builders import assigned
 from .._expression._index_levels import levels_of, with_new_levels
 from .._expression._kinds import new_series
@@ -24,6 +25,21 @@ def is_typed_by_function(column: Any) -> bool:
     if knows_categories(origin.dtype) if is_category(origin) else origin.dtype.kind != "O" or holds_strings(origin.dtype):
         return False
     return any(function in _tasks._registered for function, _, _ in steps_of(origin))
+
+
+def has_one_type(column: Any) -> bool:
+    """Whether all partitions have categories of the first one's type, so that as_values() changes no value. Stored ones are read
+    for that."""
+    origin = new_series(_abi.dk_category_origin(column._frame))
+    if not is_category(origin) or knows_categories(column.dtype) or knows_categories(origin.dtype) or is_integer_key(origin):
+        return True
+    if categories_like(origin).dtype.kind == "O":  # dates, for one, have no width or unit
+        return True
+    stored = origin.dropna()
+    try:
+        return bool((made_of("words", as_values(stored).astype("category"), []) == made_of("words", stored, [])).all().compute())
+    except (TypeError, ValueError, OverflowError):
+        return False
 
 
 def categoricals_of(rows: Any, has_index: bool) -> list[Any]:
@@ -49,7 +65,7 @@ def typed_for_parquet(rows: Any, has_index: bool, others: Collection[Any]) -> tu
         if is_typed_by_function(column):
             is_open = True
             return False
-        return has_encoded_categories(column)
+        return has_encoded_categories(column) and has_one_type(column)
 
     rows = with_values(rows, has_index and _abi.dk_frame_index_nlevels(rows._frame) == 1, is_chosen)
     return rows, is_open
@@ -57,7 +73,12 @@ def typed_for_parquet(rows: Any, has_index: bool, others: Collection[Any]) -> tu
 
 def typed_for_sql(rows: Any, has_index: bool, may_compute: bool) -> Any:
     """pandas would create a TEXT column for any categories. The table is created first, so a function's results are kept."""
+    def is_chosen(column: Any) -> bool:
+        if not may_compute and is_typed_by_function(column):
+            return False
+        return (has_encoded_categories(column) and has_one_type(column)
+                or categories_like(column).inferred_type in ("decimal", "time", "bytes"))
+
     if may_compute and any(map(is_typed_by_function, categoricals_of(rows, has_index))):
         rows = rows.persist()
-    return with_values(rows, has_index, lambda column: has_encoded_categories(column)
-                       or categories_like(column).inferred_type in ("decimal", "time", "bytes"))
+    return with_values(rows, has_index, is_chosen)

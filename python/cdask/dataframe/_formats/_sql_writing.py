@@ -121,7 +121,7 @@ class SqlWriting(Collection):
         round, are an error unless `dtype` names the column.
 
         Categoricals are written as their values. If only your function's results show their type, the rows are persisted first.
-        With ``compute=False`` the first partition is computed for that instead.
+        With ``compute=False`` such a column is TEXT, as in pandas, unless `dtype` names it.
 
         There is no staging table if the user may not create tables, or if `method` is a function. All partitions then wait for
         the last transaction: in temporary files, or on a cluster in memory. The exception is an append whose rows are computed
