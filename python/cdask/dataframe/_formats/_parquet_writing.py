@@ -273,7 +273,8 @@ class ParquetWriting(Collection):
             compression=codec.encode(), no_index=not write_index, row_group_size=row_group_size or 0,
             metadata=name_list(notes + key_types), partition_on=label_list(keys), append=append,
             overwrite=overwrite, ignore_divisions=ignore_divisions, summary=SUMMARIES[write_metadata_file])
-        encoder, values = None, frame.drop(columns=keys, errors="ignore") if keys else frame
+        encoder: ParquetEncoder | CategoryConformer | None = None
+        values = frame.drop(columns=keys, errors="ignore") if keys else frame
         settings = {"compression": "none" if codec == "uncompressed" else codec, "row_group_size": row_group_size or None}
         if schema.names or of_pyarrow or codec == "brotli" or needs_encoder(values, has_nested=True):
             stored = types_to_append(frame, folder) if append else {}
