@@ -70,6 +70,9 @@ DATAFRAMES = [
     "df.merge(df, on='k').compute()", "df.sort_values('s').compute()", "df.map_partitions(lambda part: part[::-1]).compute()",
     "dd.read_csv(at / 'in.csv').compute()", "dd.read_parquet(at / 'in.parquet').compute()",
     "dd.read_json(at / 'in.json').compute()", "df.to_parquet(at / 'out') or pd.read_parquet(at / 'out')",
+    "df.map_partitions(lambda part: part[::-1], meta=rows).compute()", "df.k.reduction(lambda part: part.sum()).compute()",
+    "df.k.shift().map_partitions(lambda part: part[::-1]).compute()", "df.assign(t=df.s.apply(repr, meta=str)).compute()",
+    "df.groupby('k').s.apply(lambda group: repr(list(group))).compute()",
 ]
 # The workers encode the rows, and the client writes the header.
 SINGLE_FILES = [write.format(rows)

@@ -67,6 +67,15 @@ class CheckedOperator:
         return checked(self.__name__, self.operation, operands, self.places)
 
 
+class Watched:
+    """Clients up to 0.2.2879 send the calls that get integers with nulls in this."""
+
+    call: Any
+
+    def __call__(self, *parts: Any) -> Any:
+        return self.call.run(list(parts))
+
+
 def terms_of(line: str) -> list[str]:
     """The sums, differences, products and powers in a line of eval()."""
     source = line.strip().encode()

@@ -17,6 +17,8 @@ from ._converted_numbers import DeclaredNumbers
 class Fitted(Typed):
     """Runs a call and converts its result to the dtypes of `meta`."""
 
+    numbers: DeclaredNumbers | None = None  # for the pickles of earlier clients
+
     def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = (), undeclared: Collection[Any] = (),
                  numbers: DeclaredNumbers | None = None) -> None:
         """`widened` is for Checked, which cannot tell from rows that are int64 already. The `undeclared` columns have

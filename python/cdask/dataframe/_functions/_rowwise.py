@@ -264,6 +264,7 @@ class SameRowNumbers:
     """Gives the partition of another column, matched by its row numbers: no others tell which row is meant."""
 
     __name__, takes_partitions, keeps_rows = "match", True, True
+    may_lack_rows = may_add_rows = False  # for the pickles of earlier clients
 
     def __init__(self, may_lack_rows: bool, may_add_rows: bool, fill: Any) -> None:
         self.may_lack_rows, self.may_add_rows, self.fill = may_lack_rows, may_add_rows, fill

@@ -215,7 +215,8 @@ def pickled_chunks(rows: Any, chunk: Callable, options: dict[str, Any]) -> Any:
     return mapping.typed(as_described(str)).repartition(npartitions=1)
 
 
-def pickled_chunk(part: Any, chunk: Callable, options: dict[str, Any]) -> pd.Series:
+def pickled_chunk(part: Any, chunk: Callable, options: dict[str, Any], _kinds: str = "") -> pd.Series:
+    """Clients up to 0.2.2879 pass `_kinds`."""
     return pd.Series([pickled(_fitting.as_rows(as_rows(part, chunk, options)))])
 
 
