@@ -115,6 +115,16 @@ def test_a_region_returns_its_values_or_its_target(zarr, tmp_path):
     assert isinstance(blocks[0, 0].compute(), zarr.Array)
 
 
+def test_a_chunk_is_shared_without_a_temporary_folder(zarr, monkeypatch):
+    array = create(zarr, {})
+    monkeypatch.setattr("os.access", lambda *_: False)
+    monkeypatch.setattr("tempfile.tempdir", None)
+    monkeypatch.setattr("tempfile._candidate_tempdir_list", list)
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(lambda row: _zarr_regions.SharedArray(array).__setitem__(row, VALUES[row]), ROWS))
+    assert np.array_equal(array[:], VALUES)
+
+
 def test_the_programs_threads_share_a_chunk(zarr):
     array = create(zarr, {})
     with ThreadPoolExecutor(4) as pool:

@@ -58,11 +58,28 @@ def location_of(array: Any) -> str:
     return os.path.realpath(path) if os.path.isdir(path) else path.rstrip("/")
 
 
+def machine_locks(names: list[str]) -> list[Any]:
+    """Among this user's threads and processes, whose $TMPDIR may differ. The system releases them if their holder dies."""
+    try:
+        folder = "/tmp" if os.access("/tmp", os.W_OK) else importlib.import_module("tempfile").gettempdir()
+    except FileNotFoundError:
+        return [read_only_lock()]
+    return [file_lock(os.path.join(folder, f"{name}-{os.geteuid()}")) for name in names]
+
+
 @contextlib.contextmanager
-def machine_lock(name: str) -> Iterator[None]:
-    """Among this user's threads and processes, whose $TMPDIR may differ. The system releases it if its holder dies."""
-    folder = "/tmp" if os.access("/tmp", os.W_OK) else importlib.import_module("tempfile").gettempdir()
-    path = os.path.join(folder, f"{name}-{os.geteuid()}")
+def read_only_lock() -> Iterator[None]:
+    """One for all chunks, where no temporary file can be created."""
+    with open(sys.executable, "rb") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        try:
+            yield
+        finally:
+            fcntl.flock(file, fcntl.LOCK_UN)
+
+
+@contextlib.contextmanager
+def file_lock(path: str) -> Iterator[None]:
     while True:
         file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
         try:
@@ -102,9 +119,9 @@ def writing_alone(array: Any, index: Any) -> Iterator[None]:
     with contextlib.ExitStack() as held:
         if locks := sorted(locks_of(array, index)):
             name = f"cdask-zarr-{zlib.crc32(os.fsencode(location_of(array))):08x}"
-            for kind in filter(None, (cluster_lock(), machine_lock)):
-                for number in locks:
-                    held.enter_context(kind(f"{name}-{number}"))
+            names, of_cluster = [f"{name}-{number}" for number in locks], cluster_lock()
+            for lock in [of_cluster(one) for one in names if of_cluster] + machine_locks(names):
+                held.enter_context(lock)
         yield
 
 
