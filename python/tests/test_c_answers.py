@@ -112,12 +112,27 @@ def test_an_outer_join_of_categorical_indexes_has_their_values(keys, is_hidden):
         assert sorted(joined.compute().index) == keys
 
 
-def test_levels_with_categories_of_two_types_are_refused():
-    sides = [categorical_side(pd.Index([1, 2], of), "x", False, False).groupby(["key", "x"], observed=True).size().to_frame(of)
-             for of in ("int32", "int64")]
-    with pytest.raises(ValueError, match="level 0 has categories of int32"):
-        merged_in_c(*sides, "inner", True)
-    assert len(sides[0].join(sides[1], how="inner")) == 2
+@pytest.mark.parametrize("is_hidden", [False, True])
+@pytest.mark.parametrize("dtype", ["int32", "int64", "float64"])
+def test_categorical_levels_are_joined_by_value(dtype, is_hidden):
+    sides = [categorical_side(keys, name, False, is_hidden).assign(n=0).groupby(["key", "n"], observed=True).sum()
+             for keys, name in (([1, 2, 3], "x"), (pd.Index([4, 3, 2], dtype), "y"))]
+    joined = merged_in_c(*sides, "inner", True)
+    assert pairs_of(joined) == [(2, 3), (3, 2)] and sorted(joined.index) == [(2, 0), (3, 0)]
+    united = [(key, 0) for key in (1, 2, 3, 4)]
+    assert sides[0].join(sides[1], how="outer").compute().index.tolist() == united
+    if dtype == "int64":
+        joined = merged_in_c(*sides, "outer", True)
+        assert joined.index.tolist() == united and joined.fillna(0).to_dict("list") == {"x": [1, 2, 3, 0], "y": [0, 3, 2, 1]}
+    else:
+        with pytest.raises(TypeError, match="categories of two types"):
+            merged_in_c(*sides, "outer", True)
+
+
+def test_keys_are_not_cut_to_the_first_partitions_type():
+    left = dd.from_map(lambda key: pd.DataFrame({"key": pd.Categorical([key]), "x": 5}), [1, 2.5],
+                       meta={"key": "category", "x": "int64"}).persist()
+    assert pairs_of(merged_in_c(left, categorical_side([1.0, 2.0, 2.5], "y", False, False), "inner")) == [(5, 1), (5, 3)]
 
 
 @pytest.mark.parametrize("keys", [[1, 2], ["01", "02"]])

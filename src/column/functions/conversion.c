@@ -200,6 +200,39 @@ static dk_status category_index_kernel(const struct column_function *function,
                      dk_type_name(type));
 }
 
+static dk_status joined_index_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_TEXT;
+    if (use->inputs[0].type == DK_TEXT && use->inputs[1].type == DK_TEXT)
+        return DK_OK;
+    return error_set(err, DK_ETYPE, "joined_index needs two columns of strings");
+}
+
+/* Its bytes are NULL for a null. A column of one row stands for any number. */
+static struct word key_at(const struct view *keys, int64_t row)
+{
+    row = keys->nrows == 1 ? 0 : row;
+    return view_is_null(keys, row) ? (struct word){0} : word_at(keys, row);
+}
+
+static dk_status joined_index_kernel(const struct column_function *function,
+                                     const struct view *const *inputs, int32_t ninputs,
+                                     struct vec *out, dk_error *err)
+{
+    (void)function, (void)ninputs;
+    int64_t nrows = inputs[inputs[0]->nrows == 1]->nrows;
+    dk_status status = vec_reset(out, 0);
+    for (int64_t i = 0; i < nrows && status == DK_OK; i++) {
+        struct word a = key_at(inputs[0], i), b = key_at(inputs[1], i), key = a.bytes ? a : b;
+        if (a.bytes && b.bytes && (a.nbytes != b.nbytes || memcmp(a.bytes, b.bytes, a.nbytes) != 0))
+            return error_set(err, DK_ETYPE,
+                             "merge: a level of an outer join cannot have categories of two types: "
+                             "call reset_index(), and convert both sides with astype()");
+        status = key.bytes ? vec_append_text(out, key.bytes, key.nbytes) : vec_append_null(out);
+    }
+    return status == DK_OK ? DK_OK : error_nomem(err);
+}
+
 static dk_status row_key_rule(struct function_use *use, dk_error *err)
 {
     (void)err;
@@ -424,6 +457,12 @@ const struct column_function conversion_functions[] = {
      .most = 1,
      .rule = words_rule,
      .kernel = category_index_kernel},
+    {.name = "joined_index",
+     .help = "The row key of either side of an outer join; two that differ are an error.",
+     .least = 2,
+     .most = 2,
+     .rule = joined_index_rule,
+     .kernel = joined_index_kernel},
     ROW_KEY("row_key", false, "One string that sorts like all inputs; missing if one of them is."),
     ROW_KEY("row_key_with_missing", true,
             "One string that sorts like all inputs, missing ones last."),

@@ -4,6 +4,7 @@
 #include <cdask/distinct.h>
 
 #include "column/kernels/cast/category.h"
+#include "column/logical/types.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/expr/category_values.h"
@@ -133,11 +134,12 @@ dk_frame dk_category_origin(dk_frame series)
     return hand_out(frame_series(series.dk, origin->rows, series.expression->names[0], origin));
 }
 
-/* Of a source whose partitions are tables. `number` -1: the index. */
+/* Of a source whose partitions are tables. `number` -1: the index. DK_CATEGORY also if they differ,
+ * since a cast to one type could change values. */
 static dk_status value_type_in_tables(const struct source *source, int32_t number, dk_type *out)
 {
-    bool is_found = false;
-    for (int32_t i = 0; !is_found && i < source->type->npartitions(source); i++) {
+    bool differ = false;
+    for (int32_t i = 0; !differ && i < source->type->npartitions(source); i++) {
         int64_t first_label = 0;
         dk_value partition = {0};
         DK_TRY(source->type->partition(source, i, &first_label, &partition));
@@ -145,9 +147,11 @@ static dk_status value_type_in_tables(const struct source *source, int32_t numbe
         const struct column *column = !table       ? NULL
                                       : number < 0 ? table->index
                                                    : table->columns[number];
-        is_found = column && column->dictionary && column->dictionary->view.nrows;
-        if (is_found)
-            *out = category_type(&column->dictionary->view);
+        if (column && column->dictionary && column->dictionary->view.nrows) {
+            dk_type type = category_type(&column->dictionary->view);
+            differ = *out != DK_CATEGORY && type_plain(*out) != type_plain(type);
+            *out = differ ? DK_CATEGORY : type;
+        }
         dk_value_unref(partition);
     }
     return DK_OK;
@@ -186,6 +190,14 @@ dk_status category_value_type(dk_context *dk, const struct col *column, dk_type 
     *out = DK_CATEGORY;
     bool is_stored = column->kind == COL_SOURCE || column->kind == COL_INDEX;
     return is_stored ? value_type_in_source(column, out) : DK_OK;
+}
+
+dk_status category_stored_type(dk_context *dk, const struct col *column, dk_type *out)
+{
+    DK_TRY(category_value_type(dk, column, out));
+    if (type_base(category_origin(column)->type) != DK_CATEGORY)
+        *out = type_is_logical(*out) ? DK_TEXT : type_plain(*out);
+    return DK_OK;
 }
 
 /* ---- tables ---- */

@@ -48,8 +48,9 @@ dk_status rows_near(dk_task *task, const dk_value *args, size_t nargs, dk_value 
  */
 static dk_status find_divisions(const struct merge *merge, dk_table *divisions[2], bool *are_known)
 {
-    *are_known =
-        merge->nkeys == 1 && merge->keys[0].numbers[0] == -1 && merge->keys[0].numbers[1] == -1;
+    *are_known = merge->nkeys == 1 && merge->keys[0].numbers[0] == -1 &&
+                 merge->keys[0].numbers[1] == -1 &&
+                 merge->compared[0] == merge->keys[0].compared[0];
     for (int side = 0; side < 2 && *are_known; side++) {
         DK_TRY(dk_frame_divisions(merge->sides[side], &divisions[side], NULL));
         *are_known = divisions[side] &&

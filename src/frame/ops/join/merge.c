@@ -7,6 +7,7 @@
 #include "frame/expr/build.h"
 #include "frame/ops/cast.h"
 #include "frame/ops/date32.h"
+#include "frame/ops/join/merge_levels.h"
 #include "frame/ops/join/shuffle_join.h"
 #include "frame/expr/unset.h"
 
@@ -214,7 +215,7 @@ static dk_frame join_sides(struct merge *merge, const dk_merge_options *options,
 static dk_frame merge_sides(struct merge *merge, const dk_merge_options *options)
 {
     dk_error err = {0};
-    bool once[2] = {false, false};
+    bool once[2] = {false, false}, has_untyped_levels = false;
     dk_status status = read_how(options->how, &merge->how, &err);
     if (status == DK_OK)
         status = read_validate(options->validate, once, &err);
@@ -227,7 +228,15 @@ static dk_frame merge_sides(struct merge *merge, const dk_merge_options *options
         status = merge_compare_keys(merge, &err);
     if (status == DK_OK)
         status = merge_find_fields(merge, options, &err);
-    return status == DK_OK ? join_sides(merge, options, once) : frame_error(merge->dk, &err);
+    if (status == DK_OK && options->left_index && options->right_index)
+        status = merge_compare_levels(merge, &has_untyped_levels, &err);
+    bool carries_indexes = has_untyped_levels && merge->how == HOW_OUTER;
+    if (status == DK_OK && carries_indexes)
+        status = merge_carry_indexes(merge, &err);
+    if (status != DK_OK)
+        return frame_error(merge->dk, &err);
+    dk_frame joined = join_sides(merge, options, once);
+    return carries_indexes ? merge_restore_index(joined) : joined;
 }
 
 dk_frame merge_frames(dk_frame left, dk_frame right, const dk_merge_options *options)

@@ -355,36 +355,12 @@ static dk_status add_levels(struct merge *merge, const dk_merge_options *options
     return DK_OK;
 }
 
-/* Two indexes of several levels are compared as row keys, which have the types of categories. */
-static dk_status check_level_categories(struct merge *merge, dk_error *err)
-{
-    struct index_fields fields = merge->sides[0].expression->rows->index_fields;
-    for (int32_t i = 0; i < fields.nlevels; i++) {
-        dk_type types[2] = {DK_TEXT, DK_TEXT};
-        for (int side = 0; side < 2 && type_base(fields.levels[i].type) == DK_CATEGORY; side++) {
-            dk_frame level = index_level(merge->sides[side], i);
-            DK_TRY(frame_check(level, err));
-            struct logical_type type = type_lookup(merge->dk, level.expression->columns[0]->type);
-            if (type.categories)
-                types[side] = type_plain(type.value_type);
-        }
-        if (types[0] != types[1] && types[0] != DK_TEXT && types[1] != DK_TEXT)
-            return error_set(
-                err, DK_EINVAL,
-                "merge: level %d has categories of %s on one side and of %s on the other: "
-                "convert the levels to columns with reset_index()",
-                (int)i, dk_type_name(types[0]), dk_type_name(types[1]));
-    }
-    return DK_OK;
-}
-
 dk_status merge_find_keys(struct merge *merge, const dk_merge_options *options, dk_error *err)
 {
     DK_TRY(check_options(options, err));
     if (options->left_index && options->right_index) {
         DK_TRY(
             check_levels(merge->sides[0].expression->rows, merge->sides[1].expression->rows, err));
-        DK_TRY(check_level_categories(merge, err));
         return merge_add_key(merge, NULL, NULL, err);
     }
     for (size_t i = 0; i < options->on.count; i++)
