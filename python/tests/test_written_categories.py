@@ -8,6 +8,8 @@ import pytest
 from pyarrow import feather
 
 import cdask.dataframe as dd
+from cdask import _abi
+from cdask.dataframe._expression._kinds import new_frame
 
 TIMES = pd.to_datetime(["2020-01-01 10:00", "2020-01-02 11:00"])
 VALUES = {"integers": pd.array([2**60 + 1, 7]), "floats": [0.5, 1.5], "bools": pd.array([True, False]), "times": TIMES,
@@ -68,6 +70,42 @@ def test_a_database_gets_the_values(tmp_path, kind, origin):
         with closing(sqlite3.connect(tmp_path / str(i))) as database:
             dumps.append(list(database.iterdump()))
     assert dumps[1] == dumps[0] and sum(calls) == (6 if origin == "function" else 0)
+
+
+@pytest.mark.parametrize(("values", "stored"), [
+    ([1, None, 2], [1, None, 2]), (["a", None], ["a", None]), ([1, 2.5], ["1", "2.5"])])
+def test_a_lazy_write_to_a_database(tmp_path, values, stored):
+    pytest.importorskip("sqlalchemy")
+    calls = []
+    rows = dd.from_map(lambda one: calls.append(one) or pd.DataFrame({"a": pd.Categorical([one])}), values,
+                       meta={"a": "category"})
+    for if_exists in ("fail", "replace", "append"):
+        calls.clear()
+        write = rows.to_sql("t", f"sqlite:///{tmp_path}/db", if_exists=if_exists, index=False, compute=False)
+        assert not calls
+        write.compute()
+        assert len(calls) == len(values)
+    with closing(sqlite3.connect(tmp_path / "db")) as database:
+        assert [one for one, in database.execute("SELECT a FROM t")] == 2 * stored
+
+
+@pytest.mark.parametrize("kind", VALUES)
+def test_partitions_of_nulls_from_c(tmp_path, kind):
+    table = table_of(kind)
+    for i, rows in enumerate([categorical(table, "function", []).persist(), categorical(table, "cast", [])]):
+        rows, folder = rows.set_index("a", sort=False), tmp_path / str(i)
+        new_frame(_abi.dk_to_parquet(rows._frame, bytes(folder), None)).compute()
+        assert len({tuple(pq.read_schema(file).types) for file in folder.glob("*.parquet")}) == 1
+        assert pd.read_parquet(folder).reset_index().isna().equals(table.isna())
+
+
+@pytest.mark.parametrize("origin", ["known", "function"])
+def test_a_database_gets_unsigned_categories_as_text(tmp_path, origin):
+    pytest.importorskip("sqlalchemy")
+    table = pd.DataFrame({"a": [1, 2], "b": 3, "n": 0}).astype({"a": "uint64"})
+    categorical(table, origin, []).to_sql("t", f"sqlite:///{tmp_path}/db")
+    with closing(sqlite3.connect(tmp_path / "db")) as database:
+        assert database.execute("SELECT a, b FROM t").fetchall() == [("1", 3), ("2", 3)]
 
 
 def test_later_categories_are_not_cut_to_the_first_type(tmp_path):

@@ -7,6 +7,7 @@
 #include "frame/write/append.h"
 #include "frame/write/files.h"
 #include "frame/write/folders.h"
+#include "frame/write/null_categories.h"
 #include "io/commit/journal.h"
 #include "io/lakehouse/guard.h"
 #include "io/parquet.h"
@@ -307,6 +308,9 @@ static dk_status make_plan(struct building *building, const char *folder, dk_err
     bool may_be_numbered = plan->is_numbered;
     DK_TRY(write_plan_describe(plan, building->frame, &building->arena, err));
     plan->is_numbered &= may_be_numbered;
+    if (!plan->file.encoder &&
+        null_categories_describe(plan, building->frame, &building->arena) != DK_OK)
+        return error_nomem(err);
     if (!options->append)
         return DK_OK;
     return append_mark_encoded_levels(&building->old, building->frame, plan, &building->arena, err);

@@ -69,6 +69,9 @@ dk_status write_plan_put(const struct write_plan *plan, struct memory *memory, d
     PLAN_STRINGS(PUT_STRING)
     PLAN_NUMBERS(PUT_NUMBER)
     writer_text(&bytes, plan->conformer);
+    writer_u64(&bytes, plan->category_types.nbytes);
+    if (plan->category_types.nbytes)
+        writer_put(&bytes, plan->category_types.bytes, plan->category_types.nbytes);
     writer_u64(&bytes, plan->old_schema.nbytes);
     if (plan->old_schema.nbytes)
         writer_put(&bytes, plan->old_schema.bytes, plan->old_schema.nbytes);
@@ -107,6 +110,8 @@ static struct cursor get_plain_members(dk_value value, struct write_plan *out, c
     PLAN_STRINGS(GET_STRING)
     PLAN_NUMBERS(GET_NUMBER)
     out->conformer = out->is_unversioned ? out->file.encoder : cursor_text(&in);
+    out->category_types.nbytes = out->is_unversioned ? 0 : cursor_u64(&in);
+    out->category_types.bytes = cursor_skip(&in, out->category_types.nbytes);
     return in;
 }
 

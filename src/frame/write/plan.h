@@ -37,10 +37,11 @@ struct write_plan {
     uint64_t owner_home;   /* staging_home_id() */
     uint64_t owner_mounts; /* staging_mounts_id() */
     /* Of a dataset: */
-    const char *conformer;  /* the task function that gives all files one schema; NULL: none */
-    const char *index_name; /* for an index without a name; NULL: the usual one */
-    struct word old_schema; /* as in encoding_hints */
-    dk_names keys;          /* partition_on; these are the frame's last columns */
+    struct word category_types; /* a dk_type for each column and the index, or none */
+    const char *conformer;      /* the task function that gives all files one schema; NULL: none */
+    const char *index_name;     /* for an index without a name; NULL: the usual one */
+    struct word old_schema;     /* as in encoding_hints */
+    dk_names keys;              /* partition_on; these are the frame's last columns */
     dk_type key_types[ROW_KEY_MAX];
     bool append;
     bool overwrite;

@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "frame/write/folders.h"
+#include "frame/write/null_categories.h"
 #include "frame/write/tasks.h"
 #include "frame/write/written.h"
 #include "graph/task_parallel.h"
@@ -171,16 +172,20 @@ static bool is_later_piece(const dk_value *args)
 
 static dk_status stage_rows(struct stage *stage, const dk_value *args, dk_error *err)
 {
-    dk_table *rows = NULL;
+    dk_table *indexed = NULL, *rows = NULL;
     stage->job.partition = args[STAGE_PARTITION].as.integer;
     stage->options = stage->job.plan.file;
     stage->nullables = stage->job.plan.nullables;
     if (!args[STAGE_ROWS].as.table->nrows && is_later_piece(args))
         return DK_OK;
     DK_TRY(find_place(stage, args[STAGE_NAMES], err));
-    DK_TRY(write_job_index(&stage->job, args[STAGE_ROWS].as.table, &rows, err));
-    dk_status status = stage->job.plan.keys.count ? stage_groups(stage, rows, err)
-                                                  : stage_file(stage, rows, "", err);
+    DK_TRY(write_job_index(&stage->job, args[STAGE_ROWS].as.table, &indexed, err));
+    dk_status status = null_categories_type(&stage->job.plan, indexed, &rows);
+    dk_table_unref(indexed);
+    if (status != DK_OK)
+        return error_nomem(err);
+    status = stage->job.plan.keys.count ? stage_groups(stage, rows, err)
+                                        : stage_file(stage, rows, "", err);
     dk_table_unref(rows);
     return write_job_has_ended(&stage->job)
                ? stage_discard(&stage->job, &stage->staging, &stage->files, err)

@@ -35,7 +35,7 @@ def has_one_type(column: Any) -> bool:
         return True
     if categories_like(origin).dtype.kind == "O":  # dates, for one, have no width or unit
         return True
-    stored = origin.dropna()
+    stored = origin.drop_duplicates().dropna()
     try:
         return bool((made_of("words", as_values(stored).astype("category"), []) == made_of("words", stored, [])).all().compute())
     except (TypeError, ValueError, OverflowError):
@@ -71,14 +71,15 @@ def typed_for_parquet(rows: Any, has_index: bool, others: Collection[Any]) -> tu
     return rows, is_open
 
 
-def typed_for_sql(rows: Any, has_index: bool, may_compute: bool) -> Any:
-    """pandas would create a TEXT column for any categories. The table is created first, so a function's results are kept."""
+def typed_for_sql(rows: Any, has_index: bool, others: Collection[Any]) -> tuple[Any, bool]:
+    """pandas would create a TEXT column for any categories. Returns the rows, and whether a function's results have yet to show
+    such a type. The columns `others` have a type already."""
     def is_chosen(column: Any) -> bool:
-        if not may_compute and is_typed_by_function(column):
+        if column.name in others or is_typed_by_function(column):
             return False
-        return (has_encoded_categories(column) and has_one_type(column)
-                or categories_like(column).inferred_type in ("decimal", "time", "bytes"))
+        if (categories := categories_like(column)).dtype.name.lower() == "uint64":  # which no type of integers in SQL holds
+            return False
+        return has_encoded_categories(column) and has_one_type(column) or categories.inferred_type in ("decimal", "time", "bytes")
 
-    if may_compute and any(map(is_typed_by_function, categoricals_of(rows, has_index))):
-        rows = rows.persist()
-    return with_values(rows, has_index, is_chosen)
+    is_open = any(column.name not in others and is_typed_by_function(column) for column in categoricals_of(rows, has_index))
+    return with_values(rows, has_index, is_chosen), is_open

@@ -233,7 +233,7 @@ class ArrowEncoder(MapEncoder):
     def table_of(self, part: Any) -> pa.Table:
         """The library gives a RangeIndex where no index is to be written."""
         rows = with_intervals(part.to_frame() if isinstance(part, pd.Series) else part, self.objects)
-        rows = with_arrow_periods(rows)
+        rows = with_arrow_categories(rows)
         if rows.columns.inferred_type in ("period", "interval", "timedelta64", "categorical", "boolean"):
             # pyarrow cannot restore such labels: it refuses the file, or reads "False" as True.
             rows = rows.set_axis(pd.Index(list(map(str, rows.columns)), name=rows.columns.name), axis=1)
@@ -251,20 +251,20 @@ class ArrowEncoder(MapEncoder):
         return with_plain_notes(table, [of is not None and not pa.types.is_dictionary(of) for of in declared])
 
 
-def has_period_categories(dtype: Any) -> bool:
-    return isinstance(dtype, pd.CategoricalDtype) and isinstance(dtype.categories.dtype, pd.PeriodDtype)
+def needs_arrow_categories(dtype: Any) -> bool:
+    return isinstance(dtype, pd.CategoricalDtype) and isinstance(dtype.categories.dtype, (pd.PeriodDtype, pd.DatetimeTZDtype))
 
 
-def with_arrow_periods(rows: pd.DataFrame) -> pd.DataFrame:
-    """Older versions of pyarrow take categories that are periods for Python objects, and refuse them."""
+def with_arrow_categories(rows: pd.DataFrame) -> pd.DataFrame:
+    """Older versions of pyarrow refuse categories that are periods, and drop the zone of those that are timestamps."""
     def in_arrow(values: Any) -> Any:
-        if not has_period_categories(values.dtype):
+        if not needs_arrow_categories(values.dtype):
             return values
         return values.rename_categories(pd.Index(pd.arrays.ArrowExtensionArray(pa.array(values.categories.array))))
 
     rows, index = rows.copy(deep=False), rows.index
     for i, dtype in enumerate(rows.dtypes):
-        if has_period_categories(dtype):
+        if needs_arrow_categories(dtype):
             rows.isetitem(i, in_arrow(rows.iloc[:, i].array))
     if isinstance(index, pd.MultiIndex):
         rows.index = index.set_levels(list(map(in_arrow, index.levels)), verify_integrity=False)
