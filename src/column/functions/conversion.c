@@ -8,6 +8,7 @@
 #include "base/utf8.h"
 #include "column/kernels/cast/cast.h"
 #include "column/kernels/cast/category.h"
+#include "column/kernels/cast/category_keys.h"
 #include "column/kernels/cast/number_text.h"
 #include "column/kernels/sort/row_key.h"
 #include "column/kernels/cast/unite.h"
@@ -165,7 +166,7 @@ static dk_status words_rule(struct function_use *use, dk_error *err)
     use->type = DK_TEXT;
     if (use->inputs[0].type == DK_CATEGORY)
         return DK_OK;
-    return error_set(err, DK_ETYPE, "words needs category, not %s",
+    return error_set(err, DK_ETYPE, "%s needs category, not %s", use->function->name,
                      dk_type_name(use->inputs[0].type));
 }
 
@@ -175,6 +176,61 @@ static dk_status words_kernel(const struct column_function *function,
 {
     (void)function, (void)ninputs;
     return cast_from_words(inputs[0], out, err);
+}
+
+static dk_status category_key_kernel(const struct column_function *function,
+                                     const struct view *const *inputs, int32_t ninputs,
+                                     struct vec *out, dk_error *err)
+{
+    (void)function, (void)ninputs;
+    return category_join_keys(inputs[0], out) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status category_index_kernel(const struct column_function *function,
+                                       const struct view *const *inputs, int32_t ninputs,
+                                       struct vec *out, dk_error *err)
+{
+    const struct column *categories = inputs[0]->dictionary;
+    dk_type type = categories ? category_type(&categories->view) : DK_TEXT;
+    if (type == DK_TEXT)
+        return words_kernel(function, inputs, ninputs, out, err);
+    return error_set(err, DK_ETYPE,
+                     "the index of this join has strings, but one side's has categories of %s: "
+                     "convert both indexes to one type with astype(), or join on columns",
+                     dk_type_name(type));
+}
+
+static dk_status joined_index_rule(struct function_use *use, dk_error *err)
+{
+    use->type = DK_TEXT;
+    if (use->inputs[0].type == DK_TEXT && use->inputs[1].type == DK_TEXT)
+        return DK_OK;
+    return error_set(err, DK_ETYPE, "joined_index needs two columns of strings");
+}
+
+/* Its bytes are NULL for a null. A column of one row stands for any number. */
+static struct word key_at(const struct view *keys, int64_t row)
+{
+    row = keys->nrows == 1 ? 0 : row;
+    return view_is_null(keys, row) ? (struct word){0} : word_at(keys, row);
+}
+
+static dk_status joined_index_kernel(const struct column_function *function,
+                                     const struct view *const *inputs, int32_t ninputs,
+                                     struct vec *out, dk_error *err)
+{
+    (void)function, (void)ninputs;
+    int64_t nrows = inputs[inputs[0]->nrows == 1]->nrows;
+    dk_status status = vec_reset(out, 0);
+    for (int64_t i = 0; i < nrows && status == DK_OK; i++) {
+        struct word a = key_at(inputs[0], i), b = key_at(inputs[1], i), key = a.bytes ? a : b;
+        if (a.bytes && b.bytes && (a.nbytes != b.nbytes || memcmp(a.bytes, b.bytes, a.nbytes) != 0))
+            return error_set(err, DK_ETYPE,
+                             "merge: a level of an outer join cannot have categories of two types: "
+                             "call reset_index(), and convert both sides with astype()");
+        status = key.bytes ? vec_append_text(out, key.bytes, key.nbytes) : vec_append_null(out);
+    }
+    return status == DK_OK ? DK_OK : error_nomem(err);
 }
 
 static dk_status row_key_rule(struct function_use *use, dk_error *err)
@@ -384,6 +440,29 @@ const struct column_function conversion_functions[] = {
      .most = 1,
      .rule = words_rule,
      .kernel = words_kernel},
+    {.name = "category_key",
+     .id = FUNCTION_WORDS,
+     .ignores_dictionaries = true,
+     .fails = FAILS_NEVER,
+     .help = "Strings that identify and order the values of categories, whatever their types.",
+     .least = 1,
+     .most = 1,
+     .rule = words_rule,
+     .kernel = category_key_kernel},
+    {.name = "category_index",
+     .id = FUNCTION_WORDS,
+     .ignores_dictionaries = true,
+     .help = "The categories as the string index of a join; numbers and times are an error.",
+     .least = 1,
+     .most = 1,
+     .rule = words_rule,
+     .kernel = category_index_kernel},
+    {.name = "joined_index",
+     .help = "The row key of either side of an outer join; two that differ are an error.",
+     .least = 2,
+     .most = 2,
+     .rule = joined_index_rule,
+     .kernel = joined_index_kernel},
     ROW_KEY("row_key", false, "One string that sorts like all inputs; missing if one of them is."),
     ROW_KEY("row_key_with_missing", true,
             "One string that sorts like all inputs, missing ones last."),

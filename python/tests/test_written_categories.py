@@ -1,0 +1,120 @@
+"""Writers store categories with the type of their values, also where a partition has none."""
+import sqlite3
+from contextlib import closing
+
+import pandas as pd
+import pyarrow.parquet as pq
+import pytest
+from pyarrow import feather
+
+import cdask.dataframe as dd
+from cdask import _abi
+from cdask.dataframe._expression._kinds import new_frame
+
+TIMES = pd.to_datetime(["2020-01-01 10:00", "2020-01-02 11:00"])
+VALUES = {"integers": pd.array([2**60 + 1, 7]), "floats": [0.5, 1.5], "bools": pd.array([True, False]), "times": TIMES,
+          "zoned": TIMES.tz_localize("Asia/Tokyo"), "dates": TIMES.date, "strings": ["1", "b"]}
+TYPES = {"a": "category", "b": "category"}
+
+
+def table_of(kind):
+    """Each column has only nulls in two of three partitions."""
+    values = pd.Series(VALUES[kind])
+    return pd.DataFrame({"a": values.set_axis([2, 3]), "b": values.set_axis([0, 1]), "n": pd.Series(range(6))})
+
+
+def categorical(table, origin, calls):
+    def convert(part):
+        calls.append(len(part))
+        return part.astype(TYPES)
+
+    rows = dd.from_pandas(table.astype(TYPES) if origin == "known" else table, npartitions=3)
+    if origin == "function":
+        return rows.map_partitions(convert, meta=TYPES | {"n": "int64"})
+    return rows.astype(TYPES).persist() if origin == "persisted" else rows.astype(TYPES)
+
+
+def cases(*origins):
+    """astype("category") makes timestamps of dates."""
+    pairs = [(kind, origin) for kind in VALUES for origin in origins if kind != "dates" or origin in ("known", "function")]
+    return pytest.mark.parametrize(("kind", "origin"), pairs)
+
+
+def values_of(table):
+    return {name: [None if pd.isna(one) else one for one in column] for name, column in table.items()}
+
+
+@cases("cast", "persisted", "function")
+def test_files_with_partitions_of_nulls(tmp_path, kind, origin):
+    table, calls = table_of(kind), []
+    rows = categorical(table, origin, calls)
+    rows.to_feather(tmp_path / "arrow")
+    assert feather.read_table(tmp_path / "arrow", list(table)).to_pydict() == values_of(table)
+    rows.to_csv(tmp_path / "csv", single_file=True, index=False)
+    assert pd.read_csv(tmp_path / "csv").isna().equals(table.isna())
+    for i, (written, options) in enumerate([(rows, {"write_metadata_file": True}), (rows, {"use_dictionary": False}),
+                                            (rows.set_index("a", sort=False), {})]):
+        calls.clear()
+        written.to_parquet(folder := tmp_path / str(i), **options)
+        assert sum(calls) == (6 if origin == "function" else 0)
+        assert pq.read_table(folder, columns=list(table)).to_pydict() == values_of(table)
+        assert len(pd.read_parquet(folder)) == 6 and dd.read_parquet(folder).compute().b.count() == 2
+
+
+@cases("known", "cast", "function")
+def test_a_database_gets_the_values(tmp_path, kind, origin):
+    pytest.importorskip("sqlalchemy")
+    table, calls, dumps = table_of(kind), [], []
+    for i, rows in enumerate([dd.from_pandas(table, npartitions=3), categorical(table, origin, calls)]):
+        rows.set_index("a", sort=False).to_sql("t", f"sqlite:///{tmp_path}/{i}")
+        with closing(sqlite3.connect(tmp_path / str(i))) as database:
+            dumps.append(list(database.iterdump()))
+    assert dumps[1] == dumps[0] and sum(calls) == (6 if origin == "function" else 0)
+
+
+@pytest.mark.parametrize(("values", "stored"), [
+    ([1, None, 2], [1, None, 2]), (["a", None], ["a", None]), ([1, 2.5], ["1", "2.5"])])
+def test_a_lazy_write_to_a_database(tmp_path, values, stored):
+    pytest.importorskip("sqlalchemy")
+    calls = []
+    rows = dd.from_map(lambda one: calls.append(one) or pd.DataFrame({"a": pd.Categorical([one])}), values,
+                       meta={"a": "category"})
+    for if_exists in ("fail", "replace", "append"):
+        calls.clear()
+        write = rows.to_sql("t", f"sqlite:///{tmp_path}/db", if_exists=if_exists, index=False, compute=False)
+        assert not calls
+        write.compute()
+        assert len(calls) == len(values)
+    with closing(sqlite3.connect(tmp_path / "db")) as database:
+        assert [one for one, in database.execute("SELECT a FROM t")] == 2 * stored
+
+
+@pytest.mark.parametrize("kind", VALUES)
+def test_partitions_of_nulls_from_c(tmp_path, kind):
+    table = table_of(kind)
+    for i, rows in enumerate([categorical(table, "function", []).persist(), categorical(table, "cast", [])]):
+        rows, folder = rows.set_index("a", sort=False), tmp_path / str(i)
+        new_frame(_abi.dk_to_parquet(rows._frame, bytes(folder), None)).compute()
+        assert len({tuple(pq.read_schema(file).types) for file in folder.glob("*.parquet")}) == 1
+        assert pd.read_parquet(folder).reset_index().isna().equals(table.isna())
+
+
+@pytest.mark.parametrize("origin", ["known", "function"])
+def test_a_database_gets_unsigned_categories_as_text(tmp_path, origin):
+    pytest.importorskip("sqlalchemy")
+    table = pd.DataFrame({"a": [1, 2], "b": 3, "n": 0}).astype({"a": "uint64"})
+    categorical(table, origin, []).to_sql("t", f"sqlite:///{tmp_path}/db")
+    with closing(sqlite3.connect(tmp_path / "db")) as database:
+        assert database.execute("SELECT a, b FROM t").fetchall() == [("1", 3), ("2", 3)]
+
+
+def test_later_categories_are_not_cut_to_the_first_type(tmp_path):
+    rows = dd.from_map(lambda value: pd.DataFrame({"a": pd.Categorical([value])}), [1, 2.5], meta={"a": "category"})
+    rows.persist().to_parquet(tmp_path)
+    assert pq.read_table(tmp_path / "part.1.parquet")["a"].to_pylist() == [2.5]
+
+
+def test_a_table_refuses_levels_of_columns(tmp_path):
+    pytest.importorskip("deltalake")
+    with pytest.raises(ValueError, match="to_delta: the columns are a MultiIndex"):
+        dd.from_pandas(table_of("floats")).groupby("n").agg(["min", "max"]).to_delta(tmp_path)
