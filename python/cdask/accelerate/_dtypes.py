@@ -1,6 +1,8 @@
 """Holds native columns and results to the dtypes that Dask's partitions have."""
 from __future__ import annotations
 
+import dataclasses
+import enum
 from typing import Any
 
 import numpy as np
@@ -16,8 +18,28 @@ MASKED = {"bool[pyarrow]": "boolean", "int64[pyarrow]": "Int64", "uint64[pyarrow
 UNKNOWN_CATEGORIES = "__UNKNOWN_CATEGORIES__"  # Dask's placeholder
 
 
+class Levels(enum.Enum):
+    """The order of the values in each level of Dask's MultiIndex. unstack() gives its rows and columns that order."""
+
+    SORTED = enum.auto()
+    BY_ROWS = enum.auto()  # that of their first appearance
+    OTHER = enum.auto()  # by rows that have been dropped or moved since
+
+
+@dataclasses.dataclass
+class Categories:
+    """The `meta` of the distinct values that categorize() asks for. Each native row has one, in its own column."""
+
+    dtypes: dict[Any, Any]
+
+
 def dtypes_of(data: Any) -> list[Any]:
     return list(data.dtypes) if data.ndim == 2 else [data.dtype]
+
+
+def categories_of(data: Any) -> list[list[Any]]:
+    """Dtypes are equal also if these have another order."""
+    return [dtype.categories.tolist() for dtype in dtypes_of(data) if isinstance(dtype, pd.CategoricalDtype)]
 
 
 def index_dtypes(index: pd.Index) -> list[Any]:
@@ -115,10 +137,25 @@ def finished_index(index: pd.Index, like: pd.Index) -> pd.Index:
     return finished_column(index, like.dtype).rename(like.name)
 
 
-def finished(result: Any, meta: Any, renumbers: bool) -> Any:
+def with_levels(index: pd.Index, order: Levels | None) -> pd.Index:
+    if order is None or not isinstance(index, pd.MultiIndex):
+        return index
+    levels, codes = [], []
+    for level, own in zip(index.levels, index.codes, strict=True):
+        positions = pd.unique(own[own >= 0]) if order is Levels.BY_ROWS else level.argsort()
+        moved = np.full(len(level) + 1, -1)
+        moved[positions] = np.arange(len(positions))
+        levels.append(level.take(positions))
+        codes.append(moved[own])
+    return pd.MultiIndex(levels, codes, names=index.names, verify_integrity=False)
+
+
+def finished(result: Any, meta: Any, renumbers: bool, levels: Levels | None = None) -> Any:
     """A native result or partition as Dask has it. The engine does not tell all of pandas' storages apart, such as Arrow's."""
+    if isinstance(meta, Categories):
+        return {label: result[label].dropna().astype(dtype).reset_index(drop=True) for label, dtype in meta.dtypes.items()}, None
     if isinstance(result, pd.Index):
-        return finished_index(result, meta)
+        return with_levels(finished_index(result, meta), levels)
     if not isinstance(result, (pd.DataFrame, pd.Series)):
         if result is None or type(result) is float and np.isnan(result):
             return np.nan if isinstance(meta, str) else np.float64("nan")
@@ -133,5 +170,6 @@ def finished(result: Any, meta: Any, renumbers: bool) -> Any:
             if own != dasks or dasks == "category":
                 result.isetitem(i, finished_column(result.iloc[:, i], dasks))
         result.columns = meta.columns
-    result.index = pd.RangeIndex(len(result), name=meta.index.name) if renumbers else finished_index(result.index, meta.index)
+    index = pd.RangeIndex(len(result), name=meta.index.name) if renumbers else finished_index(result.index, meta.index)
+    result.index = with_levels(index, levels)
     return result

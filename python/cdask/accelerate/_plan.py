@@ -22,7 +22,7 @@ from .._on_dask._dask_protocol import planned_together
 from ..dataframe._operations._dask_collections import blocks_of
 from . import _rules
 from ._declined import reason_of
-from ._dtypes import finished
+from ._dtypes import Levels, finished
 from ._nodes import Aggregated, from_tasks
 from ._report import Entry
 from ._schedulers import Place
@@ -33,7 +33,7 @@ Leaves = list[tuple[Any, Native]]  # the topmost native nodes
 
 def has_dasks_partitions(native: Native | None) -> bool:
     return bool(native and native.bounds and native.index is not Index.OTHER and native.order is not Order.OTHER
-                and (native.is_single or not native.has_mixed_dtypes))
+                and native.levels is not Levels.OTHER and (native.is_single or not native.has_mixed_dtypes))
 
 
 def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> list[Any]:
@@ -160,7 +160,7 @@ class Plan:
                                 **self.place.options) if doubts or wanted else ()
                 if not any(answers := list(map(np.any, found[:len(doubts)]))):
                     self.plan_tasks([(node, native) for node, native in leaves if node._name not in wanted])
-                    self.values = {name: finished(value, native.meta, False)
+                    self.values = {name: finished(value, native.meta, False, native.levels)
                                    for (name, native), value in zip(wanted.items(), found[len(doubts):], strict=True)}
                     return leaves
             except Exception as problem:
@@ -176,7 +176,7 @@ class Plan:
         with planned_together([native.lazy for _, native in leaves]):
             for node, native in leaves:
                 graph, self.names[node._name] = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED,
-                                                          bounds=native.bounds)
+                                                          native.levels, bounds=native.bounds)
                 tasks.update(dask.utils.ensure_dict(graph))
         self.tasks = tasks
 

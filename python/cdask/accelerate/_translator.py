@@ -15,7 +15,7 @@ from .._for_dask._dask_api import Expr
 from ..dataframe._calls._same_rows import have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from ._declined import Declined, need, reason_of
-from ._dtypes import dtypes_of, kind_of, matched, with_inferred_index
+from ._dtypes import Categories, Levels, categories_of, dtypes_of, kind_of, matched, with_inferred_index
 from ._nodes import from_tasks
 
 
@@ -54,6 +54,7 @@ class Native:
     has_open_numbers: bool = False  # Dask promises no order, and so the numbers that reset_index() gives may differ
     meta: Any = None  # what Dask really computes, which is not always its `_meta`. None: the translator finds out
     is_final: bool = False  # only _dtypes.finished() gives it Dask's dtypes, so no native step may follow
+    levels: Levels | None = None  # of a MultiIndex. None: the translator takes them from the inputs
     # The translator adds what the inputs have:
     pays: bool = False  # a step gains more than it costs to convert pandas objects
     has_mixed_dtypes: bool = False  # Dask has integers in some partitions of a column that has floats here
@@ -66,12 +67,12 @@ class Native:
     @property
     def is_exact(self) -> bool:
         """Whether computing it gives Dask's result."""
-        return self.index is Index.SAME and self.order is not Order.OTHER and not self.is_final
+        return self.index is Index.SAME and self.order is not Order.OTHER and self.levels is not Levels.OTHER and not self.is_final
 
     @property
     def has_rows(self) -> bool:
         """Else it is a scalar, an index, or the reduction of a dataframe."""
-        return isinstance(self.lazy, (FrameBase, SeriesBase)) and not isinstance(self.meta, pd.Index)
+        return isinstance(self.lazy, (FrameBase, SeriesBase)) and not isinstance(self.meta, (pd.Index, Categories))
 
     @property
     def ndim(self) -> int:
@@ -133,8 +134,18 @@ def inputs_first(roots: Iterable[Any], is_leaf: Callable[[Any], Any] = lambda no
 def looks_alike(left: Any, right: Any) -> bool:
     if type(left) is not type(right) or not isinstance(left, (pd.DataFrame, pd.Series)):
         return type(left) is type(right) and not isinstance(left, pd.Index)
-    return (dtypes_of(left) == dtypes_of(right) and (left.ndim == 2 or left.name == right.name)
+    return (dtypes_of(left) == dtypes_of(right) and categories_of(left) == categories_of(right)
+            and (left.ndim == 2 or left.name == right.name)
             and left.index.nlevels == 1 and left.index.dtype == right.index.dtype and left.index.name == right.index.name)
+
+
+def levels_after(made: Native, inputs: Iterable[Native]) -> Levels | None:
+    if not isinstance(getattr(made.meta, "index", made.meta), pd.MultiIndex):
+        return None
+    source = next((one for one in inputs if one.levels), None)
+    if made.levels or source is None:
+        return made.levels
+    return Levels.OTHER if source.levels is Levels.BY_ROWS and have_other_rows(source.lazy, made.lazy) else source.levels
 
 
 class Translator:
@@ -171,7 +182,7 @@ class Translator:
         if made.has_rows and not made.is_final:
             made.lazy = matched(made.lazy, made.meta)
             made.meta = with_inferred_index(made.meta, made.lazy)
-        made.pays = pays
+        made.pays, made.levels = pays, levels_after(made, self.used.values())
         for one in self.used.values():
             made.pays |= one.pays
             made.has_mixed_dtypes |= one.has_mixed_dtypes

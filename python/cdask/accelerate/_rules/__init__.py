@@ -7,7 +7,25 @@ from typing import Any
 from .._declined import need
 from .._nodes import Aggregated
 from .._translator import RULES, Translator, class_of, inputs_first, name_of
-from . import _accessors, _aggregates, _casts, _columns, _functions, _joins, _operators, _parquet, _rows, _windows  # noqa: F401
+from . import (  # noqa: F401
+    _accessors,
+    _aggregates,
+    _casts,
+    _categories,
+    _columns,
+    _csv,
+    _functions,
+    _joins,
+    _json,
+    _known_functions,
+    _numbers,
+    _operators,
+    _parquet,
+    _quantiles,
+    _resample,
+    _rows,
+    _windows,
+)
 from ._in_memory import note_persisted
 from ._text_files import is_opaque
 

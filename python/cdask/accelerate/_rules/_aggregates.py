@@ -14,7 +14,7 @@ from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._expression._index_levels import levels_of
 from ...dataframe._groups._group_translation import reduced_natively
 from .._declined import Declined, need
-from .._dtypes import dtypes_of, index_dtypes, kind_of
+from .._dtypes import Levels, dtypes_of, index_dtypes, kind_of
 from .._nodes import Aggregated
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
@@ -51,15 +51,25 @@ def reduce(translator: Translator, node: Any) -> Native:
     return Native(getattr(lazy, name)(**options_of(node, "ddof")), (0, 1), meta=meta)
 
 
+def counted(translator: Translator, node: Any) -> Native:
+    """As many rows as the node has. Dask's optimizer counts an index, and may filter it instead of its dataframe."""
+    if class_of(node) == "_expr.Filter" and isinstance(node._meta, pd.Index):
+        rows = counted(translator, node.frame)
+        need(translator.rows(node.predicate, "b").ndim == 1, "its mask is no column")
+        return rows.with_rows(rows.lazy[translator.beside(rows, node.predicate)])
+    return translator.rows(node.frame if class_of(node) == "_expr.Index" else node)
+
+
 @rule("_reductions", "Len")
 def length(translator: Translator, node: Any) -> Native:
-    rows = translator.rows(node.frame.frame if class_of(node.frame) == "_expr.Index" else node.frame)
-    return Native(rows.lazy.shape[0], (0, 1), meta=0)
+    return Native(counted(translator, node.frame).lazy.shape[0], (0, 1), meta=0)
 
 
 def by_keys(translator: Translator, node: Any, lazy: Any, **facts: Any) -> Native:
     if options_of(node, "sort").get("sort"):
-        return Native(lazy, single(lazy), **facts)
+        return Native(lazy, single(lazy), levels=Levels.SORTED, **facts)
+    # pandas sorts the levels when it concatenates partitions, and so does a groupby without the option sort.
+    facts["levels"] = Levels.BY_ROWS if "sort" in node._parameters and node.npartitions == 1 else Levels.SORTED
     return in_dasks_order(translator, node, lazy, lambda: levels_of(lazy), **facts)
 
 
@@ -148,8 +158,9 @@ def check_aggregation(rows: Native, name: Any, kinds: set[str]) -> None:
         need_order(rows)
 
 
-def aggregated(translator: Translator, node: Any, lazy: Any) -> Native:
-    meta, casts = translator.meta(), {}
+def with_dasks_integers(translator: Translator, lazy: Any, meta: Any) -> tuple[Any, Any]:
+    """Aggregates, and their `meta`."""
+    casts = {}
     for label, own, dasks in zip(lazy._names(), lazy._types(), dtypes_of(meta), strict=True):
         if own == "Int64" and dasks == np.int64:  # a count of strings
             casts[label] = dasks
@@ -162,6 +173,11 @@ def aggregated(translator: Translator, node: Any, lazy: Any) -> Native:
                 lazy = lazy._assigned({label: sums}) if lazy.ndim == 2 else sums
     if casts:
         lazy = lazy.astype(casts if lazy.ndim == 2 else casts[lazy._names()[0]])
+    return lazy, meta
+
+
+def aggregated(translator: Translator, node: Any, lazy: Any) -> Native:
+    lazy, meta = with_dasks_integers(translator, lazy, translator.meta())
     return by_keys(translator, node, lazy, meta=meta)
 
 

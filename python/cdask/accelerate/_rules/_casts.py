@@ -12,8 +12,10 @@ from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._operations._to_datetime import of_column
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, is_supported, kind_of
-from .._translator import Native, Translator, rule
+from .._translator import Native, Translator, class_of, rule
 from ._arguments import OTHER_DTYPES, need_defaults
+
+KEEP_VALUES = ("_expr.Projection", "_expr.Filter", "_expr.DropnaFrame", "_repartition.Repartition")
 
 
 def with_floats(translator: Translator, made: Native, labels: list[Any]) -> Native:
@@ -70,12 +72,25 @@ def with_arrow_strings(translator: Translator, node: Any) -> Native:
     return rows.with_columns(rows.lazy)
 
 
-def parsed_times(translator: Translator, strings: Any, form: str | None, dayfirst: bool) -> Any:
+def unfiltered(translator: Translator, node: Any) -> Any:
+    """The node's column before its filters, whose first rows may need all data, as for a comparison with the mean."""
+    label = node._meta.name
+    while class_of(node) in KEEP_VALUES or class_of(node) == "_expr.Assign" and label not in node.keys:
+        node = node.frame
+    lazy = translator.natives[node._name].lazy
+    return lazy[label] if lazy.ndim == 2 else lazy
+
+
+def first_values(column: Any) -> Any:
+    """They serve for a guess, which a doubt has to confirm."""
+    return column.dropna().head(100, npartitions=1, compute=False).compute(scheduler="sync")
+
+
+def parsed_times(translator: Translator, strings: Any, form: str | None, dayfirst: bool, examples: Any) -> Any:
     """Without a format, pandas takes that of each partition's first value. They all agree if the format that pandas prefers fits
     every row."""
     if form is None:
-        first = strings.dropna().head(1, npartitions=1, compute=False).compute(scheduler="sync")
-        form = guess_datetime_format(first.iloc[0], dayfirst) if len(first) else None
+        form = next(filter(None, (guess_datetime_format(one, dayfirst) for one in first_values(examples))), None)
         need(form and guess_datetime_format(pd.Timestamp("2001-02-03 04:05:06.7").strftime(form), dayfirst) == form,
              "each partition may have a date format of its own")
     need(form and "%" in form and "%z" not in form.lower(), "such dates may differ in time zone or unit")
@@ -87,12 +102,20 @@ def parsed_times(translator: Translator, strings: Any, form: str | None, dayfirs
     return made
 
 
-@rule("_expr", "ToDatetime", pays=True)
-def to_datetime(translator: Translator, node: Any) -> Native:
-    rows, options = translator.rows(node.frame, "sM"), dict(node.operand("kwargs") or {})
+def times_of(translator: Translator, frame: Any, **options: Any) -> Native:
+    rows = translator.rows(frame, "sM")
     form, dayfirst = options.pop("format", None), options.pop("dayfirst", False)
     options.pop("errors", None)
-    need_defaults(options, utc=False, cache=True)
-    need(rows.ndim == 1 and (rows.bounds or rows.kinds == {"M"}), "only Dask's tasks give the first date of each partition")
-    made = rows.lazy if rows.kinds == {"M"} else parsed_times(translator, rows.lazy, form, dayfirst)
-    return rows.with_columns(made, meta=rows.meta.astype(made.dtype))
+    is_utc = options.pop("utc", False)
+    options.pop("cache", None)
+    need_defaults(options, yearfirst=False, exact=True, unit=None, origin="unix")
+    need(rows.ndim == 1 and (rows.bounds or form or rows.kinds == {"M"}), "only Dask's tasks give the first date of each partition")
+    made = rows.lazy if rows.kinds == {"M"} else parsed_times(translator, rows.lazy, form, dayfirst, unfiltered(translator, frame))
+    if is_utc:
+        made = made.dt.tz_convert("UTC") if isinstance(made.dtype, pd.DatetimeTZDtype) else made.dt.tz_localize("UTC")
+    return rows.with_columns(made, meta=pd.Series(index=rows.meta.index, dtype=made.dtype, name=rows.meta.name))
+
+
+@rule("_expr", "ToDatetime", pays=True)
+def to_datetime(translator: Translator, node: Any) -> Native:
+    return times_of(translator, node.frame, **node.operand("kwargs") or {})

@@ -85,15 +85,6 @@ def ufunc(translator: Translator, node: Any) -> Native:
     return rows.with_columns(node.func(rows.lazy), meta=node.func(rows.meta))
 
 
-@rule("_expr", "MapPartitions")
-def square_root(translator: Translator, node: Any) -> Native:
-    """That of a variance is Dask's std()."""
-    need(node.func is np.sqrt and len(node.args) == 1 and not node.kwargs, "it calls a function with each partition")
-    variance = translator.of(node.frame)
-    need(not variance.has_rows, "it calls a function with each partition")
-    return variance.with_columns(variance.lazy ** 0.5, meta=variance.meta)
-
-
 @rule("_expr", "Between")
 def between(translator: Translator, node: Any) -> Native:
     low = applied(translator, "ge" if node.inclusive in ("both", "left") else "gt", node.frame, node.left)

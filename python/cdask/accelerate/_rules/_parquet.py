@@ -6,6 +6,7 @@ import itertools
 from typing import Any
 
 import pandas as pd
+import pyarrow as pa
 
 from ... import dataframe as dd
 from .._declined import need
@@ -18,12 +19,19 @@ from ._files import located, selected
 PLAIN_FILTERS = {"=", "==", "<", "<=", ">", ">=", "in"}  # the others treat missing values otherwise in Dask
 
 
+def partitioning_of(info: dict[str, Any]) -> Any:
+    """The Hive keys have the types that pyarrow has given them. It takes numbers beyond int32 for strings, and 01 for 1."""
+    fields = [info["ds"].schema.field(one.name) for one in info["partitions"] or ()]
+    types = {one.name: pa.dictionary(pa.int32(), one.type) if one.type == pa.string() else one.type for one in fields}
+    return {"flavor": "hive", "schema": pa.schema(types)} if fields else None
+
+
 @rule("io.parquet", "ReadParquetFSSpec", pays=True)
 def read_parquet(translator: Translator, node: Any) -> Native:
     meta, info, filters = node._meta, node._dataset_info, node.filters
     check_source(meta)
     need(node.engine.__module__ == "dask.dataframe.io.parquet.arrow", "the option engine")
-    need_defaults(node.kwargs, dtype_backend=None)
+    need_defaults(node.kwargs, dtype_backend=None, dataset={"partitioning": "hive"})
     need(all(isinstance(part, dict) for part in node._plan["parts"]), "it has no rows, or aggregates files")
     groups = [filters] if filters and isinstance(filters[0][0], str) else filters or ()
     need(all(how in PLAIN_FILTERS for group in groups for _, how, _ in group), "such filters keep missing values in Dask")
@@ -34,7 +42,8 @@ def read_parquet(translator: Translator, node: Any) -> Native:
     urls, options = located(info["fs"], paths)
     # Named columns whose types conflict are refused now, so that Dask reads them.
     lazy = selected(dd.read_parquet(urls, list(node.columns) or None, filters, index=node.operand("index"),
-                                    split_row_groups=not has_whole_files, **options), meta)
+                                    split_row_groups=not has_whole_files, dataset={"partitioning": partitioning_of(info)},
+                                    **options), meta)
     dtypes = dict(zip(lazy._names(), dtypes_of(meta), strict=True))
     if keys := {label: dtype for label, dtype in dtypes.items() if isinstance(dtype, pd.CategoricalDtype)}:
         lazy = lazy.astype(keys if lazy.ndim == 2 else meta.dtype)

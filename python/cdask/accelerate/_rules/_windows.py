@@ -4,6 +4,8 @@ from __future__ import annotations
 from typing import Any
 
 import numpy as np
+from dask.dataframe.utils import meta_nonempty
+from dask.utils import M
 
 from .._declined import need
 from .._dtypes import dtypes_of
@@ -28,11 +30,26 @@ def cumulative(translator: Translator, node: Any) -> Native:
     return rows.with_columns(getattr(rows.lazy, type(node).__name__.lower())())
 
 
+def shifted(translator: Translator, frame: Any, function: Any, periods: int = 1, **options: Any) -> Native:
+    need_defaults(options, freq=None)
+    need_order(rows := translator.rows(frame))
+    need(all(dtype in (np.int64, np.float64) or dtype.kind in "Mm" for dtype in dtypes_of(rows.meta)), OTHER_DTYPES)
+    meta = function(meta_nonempty(rows.meta), periods).iloc[:0].set_axis(rows.meta.index)
+    return rows.with_columns(function(rows.lazy, periods), meta=meta)
+
+
 @rule("_expr", "Shift Diff")
 def shift(translator: Translator, node: Any) -> Native:
-    need_defaults(options_of(node, "freq"))
-    rows = numbers_in(translator, node)
-    return rows.with_columns(getattr(rows.lazy, type(node).__name__.lower())(node.periods))
+    return shifted(translator, node.frame, node.func, **node.kwargs)
+
+
+def lowered_window(translator: Translator, node: Any) -> Native:
+    """A map_partitions of overlapping partitions, which is how persist() and the writers see these steps."""
+    function, before, after, *args = node.args[1:]
+    need((function is M.diff or function is M.shift) and not args, "it calls a function with overlapping partitions")
+    periods = node.kwargs.get("periods", 1)
+    need((before, after) == (max(periods, 0), max(-periods, 0)), "its overlap is not that of its window")
+    return shifted(translator, node.frame.frame, function, **node.kwargs)
 
 
 @rule("_rolling", "RollingSum RollingMean RollingMin RollingMax RollingVar RollingStd RollingCount", pays=True)

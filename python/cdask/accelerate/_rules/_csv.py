@@ -1,0 +1,113 @@
+"""read_csv and read_table, with the blocks and dtypes that Dask has chosen."""
+from __future__ import annotations
+
+import copy
+import io
+import re
+import weakref
+from collections.abc import Sequence
+from typing import Any
+
+import pandas as pd
+
+from ... import dataframe as dd
+from ..._support._pandas_versions import STR
+from .._declined import need
+from .._dtypes import dtypes_of, has_unknown_categories, is_supported
+from .._translator import Index, Native, Translator, rule
+from ._casts import parsed_times
+from ._csv_options import DATES, check_lines, native_options
+from ._each_partition import summaries
+from ._files import selected
+from ._text_files import LITERAL, Block, Files, check_cells, is_opaque
+
+START_NBYTES, START_NROWS = 1 << 16, 20
+_starts: weakref.WeakKeyDictionary[Any, dict[Any, set[Any]]] = weakref.WeakKeyDictionary()  # by the reader's function
+
+
+def first_rows(call: dict[str, Any], block: Block) -> pd.DataFrame:
+    """As Dask's task parses them, before it casts them to the dtypes of its sample."""
+    options = {name: value for name, value in call["kwargs"].items() if name not in DATES} | {"nrows": START_NROWS}
+    with copy.copy(block.file) as file:
+        if not block.offset:
+            return call["reader"](file, **options)
+        file.seek(block.offset)
+        file.readline()
+        remaining = block.offset + (block.length or 0) - file.tell()
+        data = file.read(min(remaining, START_NBYTES)) + file.readline() if remaining >= 0 else b""
+    header = call["header"] if options.get("names") is None else b""
+    need(not header or not data.startswith(header.rstrip()), "Dask takes a row for a header")
+    options |= {"skiprows": None, "header": None if options["header"] is None else "infer"}
+    return call["reader"](io.BytesIO(header + data), **options)
+
+
+def columns_without_strings(function: Any, block: Block, labels: list[Any]) -> set[Any]:
+    """In the first rows of a block. pandas takes the columns of each block from them.   Errors: Declined, it finds others."""
+    known, key = _starts.setdefault(function, {}), (block.file.fs.ukey(block.file.path), block.file.path, block.offset)
+    if key not in known:
+        rows = first_rows(function.keywords, block)
+        need(list(rows.columns) == labels, "its files have different headers")
+        need(rows.empty or isinstance(rows.index, pd.RangeIndex) and rows.index.equals(pd.RangeIndex(len(rows))),
+             "its rows have more fields than its header")
+        known[key] = {label for label, dtype in rows.dtypes.items()
+                      if dtype.kind != "O" or dtype == "object" and pd.api.types.infer_dtype(rows[label]) != "string"}
+    return known[key]
+
+
+def are_all_literals(strings: pd.Series) -> bool:
+    return len(strings) > 0 and all(re.match(LITERAL, one, re.IGNORECASE) for one in strings)
+
+
+def dtype_to_read(column: pd.Series) -> Any:
+    """`column` is Dask's sample. Times and unknown categories are made of strings later."""
+    if column.dtype == object:
+        need(all(isinstance(one, str) for one in column.dropna()), "a column of Python objects")
+    elif column.dtype.kind != "M" and not has_unknown_categories(column.dtype):
+        need(is_supported(column.dtype), f"a column of the dtype {column.dtype}")
+        return column.dtype
+    return STR
+
+
+def with_paths(made: Native, label: str, blocks: Sequence[Block], files: Files) -> None:
+    """Dask's partitions have the paths as sorted categories, and its `meta` has them in any order."""
+    need("storage_options" not in files.options, "the option include_path_column, with remote files")
+    dtype = pd.CategoricalDtype(sorted({one.file.path for one in blocks}))
+    strings, categories = ({label: one} if made.ndim == 2 else one for one in (STR, dtype))
+    made.lazy, made.meta = (one.astype(strings).astype(categories) for one in (made.lazy, made.meta))
+
+
+@rule("io.io", "FromMapProjectable", pays=True)
+def read_csv(translator: Translator, node: Any) -> Native:
+    need(not is_opaque(node), "only running it shows its dtypes")
+    call, meta = node.func.keywords, node._meta
+    given, sample, stored = call["kwargs"], call["head"], call["full_columns"]
+    options = native_options(call["reader"], given, stored)
+    blocks = [Block(*task.args[:3]) for task in node.iterables[0]]
+    files = Files.of(blocks, node._partitions)
+    unsure = set().union(*(columns_without_strings(node.func, blocks[i], stored) for i in node._partitions))
+    labels = [meta.name] if meta.ndim == 1 else meta.columns.tolist()
+    lazy = dd.read_csv(files.urls, blocksize=call["blocksize"], include_path_column=call["colname"] or False, **options,
+                       dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in stored}, **files.options)
+    need(list(lazy.columns) == list(sample.columns), "cdask would give other columns")
+    lazy, bounds = files.partitions(lazy)
+
+    check_cells(translator, lazy[labels])
+    check_lines(translator, files, options, given.get("engine"))
+    if given.get("on_bad_lines") == "warn" and not translator.doubts:  # so that a bad line is found before Dask's tasks start
+        translator.occurs(lazy[stored[0]].astype(STR).str.len() < 0)
+    for label, dtype in zip(labels, dtypes_of(meta), strict=True):
+        if has_unknown_categories(dtype):  # pandas infers the type of each block's categories
+            need(not translator.occurs(lazy[label].str.match(LITERAL, case=False, na=False)),
+                 "categories may be numbers or bools")
+        elif dtype.kind == "M":
+            form = given.get("date_format")
+            lazy[label] = parsed_times(translator, lazy[label], form.get(label) if isinstance(form, dict) else form,
+                                       given.get("dayfirst", False), lazy[label])
+        elif dtype.kind == "O" and label in unsure:
+            need(not translator.occurs(summaries(lazy[label].dropna(), bounds, are_all_literals, "bool")),
+                 "pandas reads the strings of a block as numbers or bools")
+    made = Native(selected(lazy, meta), bounds, Index.SAME if bounds else Index.OTHER, meta=meta,
+                  is_final=any(map(has_unknown_categories, dtypes_of(meta))))
+    if call["colname"] and call["colname"] in labels:
+        with_paths(made, call["colname"], blocks, files)
+    return made

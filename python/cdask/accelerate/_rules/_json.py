@@ -1,0 +1,119 @@
+"""read_json of lines, with the blocks and dtypes that Dask has chosen, and the floats of pandas' parser."""
+from __future__ import annotations
+
+import codecs
+import collections
+import functools
+import io
+import json
+import re
+from collections.abc import Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+from dask.dataframe.io.json import read_json_file
+
+from ... import dataframe as dd
+from ..._support._pandas_versions import STR
+from ...dataframe._formats._json import LEAST_CHECKED_SAMPLE
+from .._declined import need
+from .._dtypes import check_source
+from .._translator import Index, Native, Translator, class_of, rule
+from ._arguments import need_defaults
+from ._csv_options import without_defaults
+from ._each_partition import partitions_without
+from ._files import selected
+from ._numbers import parsed_floats
+from ._text_files import Block, Files, check_cells, json_calls
+
+DECIMALS = 15  # pandas ignores further ones
+SCALES = {count: float(f"1e-{count}") for count in range(DECIMALS + 1)}
+
+
+@functools.cache
+def has_known_rounding() -> bool:
+    """Another version of pandas may parse exactly, and a compiler may fuse its product and sum."""
+    found = pd.read_json(io.StringIO("\n".join(f'{{"x": {n / 100:.2f}}}' for n in range(300))), lines=True).x
+    return bool(found.tolist() == [n // 100 + n % 100 * SCALES[2] for n in range(300)])
+
+
+def inexact_floats(translator: Translator, written: Any) -> Any:
+    """pandas multiplies the decimals by a power of ten and adds the integer, so it reads 0.35 as 0.35000000000000003."""
+    need(has_known_rounding(), "this pandas rounds the floats of JSON in an unknown way")
+    written = written.str.lower()
+    mantissa, exponent = (written.str.split("e").str[i] for i in range(2))
+    integer, decimals = (mantissa.str.split(".").str[i] for i in range(2))
+    decimals = decimals.str[:DECIMALS].fillna("0")
+    size = parsed_floats(integer).abs() + parsed_floats(decimals) * decimals.str.len().map(SCALES)
+    floats = size.mask(written.str.startswith("-", na=False), -size) * 10.0 ** parsed_floats(exponent).fillna(0)
+    need(not translator.occurs(floats.isna() & written.notna()), "a column of floats has other values")
+    return floats
+
+
+def blocks_of(node: Any, calls: Sequence[Any]) -> tuple[list[Block], dict[str, Any]]:
+    """Also the options for pandas.   Errors: Declined."""
+    if calls[0].func is read_json_file:
+        first, orient, lines, engine, path_column, _, _, options = calls[0].args
+        need(orient == "records" and lines, "only JSON lines are read natively")
+        blocks, encoding = [Block(call.args[0]) for call in calls], first.encoding
+    else:
+        _, encoding, _, engine, path_column, _, _, options = calls[0].args
+        tasks = [one.dask[call.args[0].key] for one, call in zip(node.delayed_container.operands, calls, strict=True)]
+        blocks = [Block(*task.args[:3]) for task in tasks]
+    need(codecs.lookup(encoding).name == "utf-8" and not path_column, "the option encoding or include_path_column")
+    need(getattr(engine, "func", engine) is pd.read_json, "the option engine")
+    return blocks, without_defaults(pd.read_json, getattr(engine, "keywords", {}) | (options() if callable(options) else options))
+
+
+def blocksize_of(blocks: Sequence[Block]) -> int | None:
+    """Dask's tasks do not have the option. No block of a divided file is shorter than it."""
+    ends = [one for one, after in zip(blocks, [*blocks[1:], None], strict=True) if one.offset and not (after and after.offset)]
+    counts = collections.Counter(one.file.path for one in blocks)
+    return min(((one.offset + (one.length or 0)) // counts[one.file.path] for one in ends), default=None)
+
+
+def check_quotes(translator: Translator, files: Files, floats: list[str], strings: list[str]) -> None:
+    """The engine gives a value as it is written, without telling whether it had quotes."""
+    def keys(labels: list[str]) -> str:
+        spellings = {json.dumps(label, ensure_ascii=is_ascii) for label in labels for is_ascii in (False, True)}
+        return "|".join(sorted(map(re.escape, spellings | {one.replace("/", r"\/") for one in spellings})))
+
+    if odd := [rf"(?:{keys(labels)})\s*:\s*{start}" for labels, start in ((floats, '"'), (strings, r'[^"nN\s]')) if labels]:
+        need(not translator.occurs(files.lines().str.contains("|".join(odd))), "a column has both strings and other values")
+
+
+def opened(files: Files, blocksize: int | None, dtypes: dict[str, Any], labels: list[str]) -> Any:
+    """The engine looks beyond its sample only if that lacks a column."""
+    read = functools.partial(dd.read_json, files.urls, blocksize=blocksize, dtype=dtypes, **files.options)
+    lazy = read(sample=LEAST_CHECKED_SAMPLE // 16)
+    lazy = lazy if list(lazy.columns) == labels else read()
+    need(list(lazy.columns) == labels, "cdask would give other columns")
+    return lazy
+
+
+@rule("io._delayed", "FromDelayed", pays=True)
+def read_json(translator: Translator, node: Any) -> Native:
+    """pandas infers the dtypes of each block anew. Dask refuses other dtypes than its first, unless both are numeric."""
+    need(calls := json_calls(node), "only running it shows its dtypes")
+    blocks, options = blocks_of(node, calls)
+    is_precise = options.pop("precise_float", False)
+    need_defaults(options, convert_dates=False, keep_default_dates=False, dtype=True)
+    is_counted = all(class_of(one) == "_reductions.Len" for one in translator.consumers[node._name])
+    columns = [] if is_counted else translator.columns_used(node)
+    meta = node._meta if columns is None else node._meta[columns]
+    check_source(meta.loc[:, meta.dtypes != "object"])
+    floats, strings, times = ([label for label, dtype in meta.dtypes.items() if dtype.kind == kind] for kind in "fOM")
+    need(not times or len(calls) == 1, "pandas infers the unit of times for each file")
+    need(all(dtype in (np.int64, np.uint64, np.float64, np.bool_) or dtype.kind in "OM" and dtype != "category"
+             for dtype in meta.dtypes), "the option meta")
+    inexact, files = [] if is_precise else floats, Files.of(blocks, node._partitions)
+    dtypes = {label: STR if label in inexact + strings else dtype for label, dtype in meta.dtypes.items() if label not in times}
+    lazy, bounds = files.partitions(opened(files, blocksize_of(blocks), dtypes, node.columns))
+
+    check_cells(translator, lazy := selected(lazy, meta))
+    check_quotes(translator, files, inexact, strings)
+    lazy = lazy._assigned({label: inexact_floats(translator, lazy[label]) for label in inexact})
+    for label in floats:
+        need(not translator.occurs(partitions_without(lazy[label] % 1 != 0, bounds)), "pandas makes integers of a block's floats")
+    return Native(lazy, bounds, Index.SAME if bounds else Index.OTHER, meta=meta)

@@ -1,0 +1,34 @@
+"""Dask's approximate quantiles. Its own functions compute them inside the native plan, so the steps that use one stay native."""
+from __future__ import annotations
+
+import functools
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .._declined import need
+from .._translator import Native, Translator, rule, single
+from ._arguments import OTHER_DTYPES
+from ._each_partition import summaries
+
+
+def percentiles_and_count(percent: float, part: pd.Series) -> list[float]:
+    return [*np.percentile(part, [0, percent, 100]), len(part)] if len(part) else []
+
+
+def merged(percent: float, found: pd.Series) -> Any:
+    from dask.array.percentile import merge_percentiles  # importing Dask's arrays takes a while
+    if found.empty:
+        return np.nan
+    parts = [(row[:3], int(row[3])) for row in found.to_numpy().reshape(-1, 4)]
+    return merge_percentiles(np.array([percent]), [np.array([0, percent, 100])] * len(parts), parts, "lower", None, False)
+
+
+@rule("_quantile", "SeriesQuantile SeriesQuantileDask")
+def quantile(translator: Translator, node: Any) -> Native:
+    rows, percent = translator.rows(node.frame), node.q[0] * 100
+    need(node.method == "dask" and node.ndim == 0, "it has several quantiles, or the option method")
+    need(str(rows.meta.dtype).lower() in ("int32", "int64", "float64"), OTHER_DTYPES)
+    found = summaries(rows.lazy.dropna(), rows.bounds, functools.partial(percentiles_and_count, percent), "float64")
+    return Native(summaries(found, single(found), functools.partial(merged, percent), "float64").max(), (0, 1), meta=np.float64(0))
