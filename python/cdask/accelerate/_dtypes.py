@@ -137,12 +137,18 @@ def finished_index(index: pd.Index, like: pd.Index) -> pd.Index:
     return finished_column(index, like.dtype).rename(like.name)
 
 
+def with_missing_value(level: pd.Index) -> pd.Index:
+    return pd.Index(pd.Series(level).reindex(range(len(level) + 1)))
+
+
 def with_levels(index: pd.Index, order: Levels | None) -> pd.Index:
     if order is None or not isinstance(index, pd.MultiIndex):
         return index
     levels, codes = [], []
     for level, own in zip(index.levels, index.codes, strict=True):
-        positions = pd.unique(own[own >= 0]) if order is Levels.BY_ROWS else level.argsort()
+        if (own < 0).any():  # the missing key of a group is a value of its level
+            level, own = with_missing_value(level), np.where(own < 0, len(level), own.astype(np.int64))
+        positions = pd.unique(own) if order is Levels.BY_ROWS else level.sort_values(return_indexer=True)[1]
         moved = np.full(len(level) + 1, -1)
         moved[positions] = np.arange(len(positions))
         levels.append(level.take(positions))

@@ -24,6 +24,7 @@ from . import (  # noqa: F401
     _quantiles,
     _resample,
     _rows,
+    _values,
     _windows,
 )
 from ._in_memory import note_persisted

@@ -15,10 +15,10 @@ KINDS = {"str": "s", "dt": "Mm", "cat": "c"}
 MEMBERS = {
     "str": """capitalize contains count endswith find fullmatch get isalnum isalpha isdigit islower isnumeric isspace isupper len
               ljust lower lstrip match pad removeprefix removesuffix replace rjust rstrip slice startswith strip title upper zfill
-              __getitem__""".split(),
+              extract __getitem__""".split(),
     "dt": """ceil date day day_name day_of_week day_of_year dayofweek dayofyear days days_in_month floor hour is_leap_year
              is_month_end is_month_start microsecond minute month month_name normalize quarter round second seconds strftime
-             total_seconds tz_convert weekday year""".split(),
+             total_seconds tz_convert tz_localize weekday year""".split(),
     "cat": ["codes"]}
 
 
@@ -50,12 +50,14 @@ def member(translator: Translator, node: Any) -> Native:
     if "args" in node._parameters:
         need(all(one is None or isinstance(one, (str, int, slice, tuple)) for one in (*node.args, *node.kwargs.values())),
              "an argument is no plain value")
+        need(name != "tz_localize" or [*node.args, *node.kwargs.values()] in ([None], ["UTC"]), "a time may not exist in that zone")
+        need(name != "extract" or rows.meta.dtype != object, "a column of Python objects")
         lazy = lazy(*node.args, **node.kwargs)
     meta = translator.meta()
     made = rows.with_columns(lazy, meta=meta)
     if name == "date" or rows.meta.dtype == np.dtype(object):  # which have other missing values in pandas
         need(not translator.has_nulls(rows.lazy), "its input has missing values")
-    elif accessor != "cat" and lazy.dtype.kind == "i" and cannot_be_missing(lazy.dtype):
+    elif accessor != "cat" and lazy.ndim == 1 and lazy.dtype.kind == "i" and cannot_be_missing(lazy.dtype):
         made.meta = rows.meta.astype(lazy.dtype) if accessor == "str" else meta
         return with_floats(translator, made, [meta.name] if translator.has_nulls(rows.lazy) else [])
     return made

@@ -2,18 +2,21 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 from typing import Any
 
 import numpy as np
 import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
+from ... import dataframe as dd
 from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._operations._to_datetime import of_column
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, is_supported, kind_of
 from .._translator import Native, Translator, class_of, rule
 from ._arguments import OTHER_DTYPES, need_defaults
+from ._each_partition import summaries
 
 KEEP_VALUES = ("_expr.Projection", "_expr.Filter", "_expr.DropnaFrame", "_repartition.Repartition")
 
@@ -32,18 +35,36 @@ def with_floats(translator: Translator, made: Native, labels: list[Any]) -> Nati
                                has_mixed_dtypes=not made.is_single)
 
 
+def as_nanoseconds(translator: Translator, column: Any, dtype: Any) -> Any:
+    """astype() parses each string by itself, so only ISO dates are sure to agree."""
+    need(dtype == np.dtype("M8[ns]"), OTHER_DTYPES)
+    if kind_of(column._types()[0]) == "s":
+        form = guessed_format(column, False)
+        need(form.startswith("%Y-%m-%d"), "each value may have a date format of its own")
+        column = parsed_times(translator, column, form)
+    need(isinstance(column.dtype, np.dtype) and column.dtype.kind == "M", OTHER_DTYPES)
+    made = column.astype(dtype)
+    need(not translator.occurs(made.isna() != column.isna()), f"a value cannot be cast to {dtype}")
+    return made
+
+
 def cast(translator: Translator, rows: Native, column: Any, dtype: Any) -> Any:
     """A cast that can fail is a doubt, so that it fails before any of Dask's tasks has run."""
     own = column._types()[0]
     kinds = kind_of(own), kind_of(dtype)
     need(is_supported(dtype), f"a cast to {dtype}")
+    if kinds == ("M", "i") and dtype == np.int64:
+        need(not translator.has_nulls(column), "pandas makes a number of a missing timestamp")
+        return column.astype(dtype)
+    if kinds[1] == "M":
+        return as_nanoseconds(translator, column, dtype)
     if kinds[1] == "s":
-        need(kinds[0] in "sibu" or own == np.float64 and not rows.has_mixed_dtypes, OTHER_DTYPES)
+        need(kinds[0] in "sibud" or own == np.float64 and not rows.has_mixed_dtypes, OTHER_DTYPES)
         return column.astype("string" if dtype.na_value is pd.NA else dtype)
     if kinds[1] == "c":
         need(kinds[0] == {"string": "s", "integer": "i"}[dtype.categories.inferred_type], OTHER_DTYPES)
         return column.astype(dtype)
-    need(set(kinds) <= set("biuf") or kinds[0] == "s" and dtype in (np.float64, np.int64), OTHER_DTYPES)
+    need(set(kinds) <= set("biuf") or kinds[0] == "s" and dtype in (np.float64, np.int64, np.int32, np.int16, np.int8), OTHER_DTYPES)
     made = column.astype(dtype)
     is_safe = kinds[0] != "s" and (dtype.kind == "f" or np.can_cast(*(getattr(one, "numpy_dtype", one) for one in (own, dtype))))
     if cannot_be_missing(dtype) and not cannot_be_missing(own):
@@ -86,31 +107,53 @@ def first_values(column: Any) -> Any:
     return column.dropna().head(100, npartitions=1, compute=False).compute(scheduler="sync")
 
 
-def parsed_times(translator: Translator, strings: Any, form: str | None, dayfirst: bool, examples: Any) -> Any:
+def guessed_format(strings: Any, dayfirst: bool) -> str:
     """Without a format, pandas takes that of each partition's first value. They all agree if the format that pandas prefers fits
-    every row."""
-    if form is None:
-        form = next(filter(None, (guess_datetime_format(one, dayfirst) for one in first_values(examples))), None)
-        need(form and guess_datetime_format(pd.Timestamp("2001-02-03 04:05:06.7").strftime(form), dayfirst) == form,
-             "each partition may have a date format of its own")
+    these values."""
+    form = next(filter(None, (guess_datetime_format(one, dayfirst) for one in first_values(strings))), "")
+    need(form and guess_datetime_format(pd.Timestamp("2001-02-03 04:05:06.7").strftime(form), dayfirst) == form,
+         "each partition may have a date format of its own")
+    return form
+
+
+def is_any_date(form: str, strings: pd.Series) -> bool:
+    return bool(pd.to_datetime(strings, format=form, errors="coerce").notna().any())
+
+
+def is_first_true(mask: pd.Series) -> bool:
+    return bool(mask.iloc[:1].any())
+
+
+def parsed_times(translator: Translator, strings: Any, form: str, coerced: tuple[int, ...] | None = None) -> Any:
+    """`coerced` are the bounds of Dask's partitions, if strings that are no dates become missing."""
     need(form and "%" in form and "%z" not in form.lower(), "such dates may differ in time zone or unit")
     made = of_column(strings, None, False, {"format": form, "errors": "coerce"})  # with no guess: plans cannot restart
     is_odd = made.isna() & strings.notna()
     if "%f" in str(form):
         is_odd |= strings.str.contains(r"[.,]\d{7}", na=False)
-    need(not translator.occurs(is_odd), "a value does not fit the date format")
+    if translator.occurs(is_odd):
+        need(coerced and not translator.occurs(summaries(strings[is_odd], coerced, functools.partial(is_any_date, form), "bool")),
+             "a value does not fit the date format")
+        need(not translator.occurs(summaries(is_odd[strings.notna()], coerced, is_first_true, "bool")),
+             "a partition begins with no date, so pandas may give it another format or unit")
     return made
 
 
 def times_of(translator: Translator, frame: Any, **options: Any) -> Native:
-    rows = translator.rows(frame, "sM")
-    form, dayfirst = options.pop("format", None), options.pop("dayfirst", False)
-    options.pop("errors", None)
-    is_utc = options.pop("utc", False)
-    options.pop("cache", None)
-    need_defaults(options, yearfirst=False, exact=True, unit=None, origin="unix")
-    need(rows.ndim == 1 and (rows.bounds or form or rows.kinds == {"M"}), "only Dask's tasks give the first date of each partition")
-    made = rows.lazy if rows.kinds == {"M"} else parsed_times(translator, rows.lazy, form, dayfirst, unfiltered(translator, frame))
+    rows = translator.rows(frame, "sMi")
+    form, dayfirst, errors, is_utc, unit, _ = (options.pop(name, None) for name in "format dayfirst errors utc unit cache".split())
+    need_defaults(options, yearfirst=False, exact=True, origin="unix")
+    need(rows.ndim == 1 and (unit is None or rows.kinds == {"i"}), "it is applied to a dataframe, or has the option unit")
+    made = rows.lazy
+    if rows.kinds == {"i"}:
+        need(unit in ("s", "ms", "us", "ns") and form is None and rows.meta.dtype == np.int64, OTHER_DTYPES)
+        limit = pd.Timestamp.max.value // pd.Timedelta(1, unit).value
+        need(not translator.occurs(~made.between(-limit, limit)), "a timestamp is out of range")
+        made = dd.to_datetime(made.clip(-limit, limit), unit=unit)
+    elif rows.kinds == {"s"}:
+        need(rows.bounds or form, "only Dask's tasks give the first date of each partition")
+        form = form or guessed_format(unfiltered(translator, frame), bool(dayfirst))
+        made = parsed_times(translator, made, form, rows.bounds if errors == "coerce" else None)
     if is_utc:
         made = made.dt.tz_convert("UTC") if isinstance(made.dtype, pd.DatetimeTZDtype) else made.dt.tz_localize("UTC")
     return rows.with_columns(made, meta=pd.Series(index=rows.meta.index, dtype=made.dtype, name=rows.meta.name))

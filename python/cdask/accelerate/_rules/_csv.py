@@ -15,7 +15,7 @@ from ..._support._pandas_versions import STR
 from .._declined import need
 from .._dtypes import dtypes_of, has_unknown_categories, is_supported
 from .._translator import Index, Native, Translator, rule
-from ._casts import parsed_times
+from ._casts import guessed_format, parsed_times
 from ._csv_options import DATES, check_lines, native_options
 from ._each_partition import summaries
 from ._files import selected
@@ -101,8 +101,8 @@ def read_csv(translator: Translator, node: Any) -> Native:
                  "categories may be numbers or bools")
         elif dtype.kind == "M":
             form = given.get("date_format")
-            lazy[label] = parsed_times(translator, lazy[label], form.get(label) if isinstance(form, dict) else form,
-                                       given.get("dayfirst", False), lazy[label])
+            form = form.get(label) if isinstance(form, dict) else form
+            lazy[label] = parsed_times(translator, lazy[label], form or guessed_format(lazy[label], given.get("dayfirst", False)))
         elif dtype.kind == "O" and label in unsure:
             need(not translator.occurs(summaries(lazy[label].dropna(), bounds, are_all_literals, "bool")),
                  "pandas reads the strings of a block as numbers or bools")

@@ -20,7 +20,7 @@ ORDERED = f"{MIXED} ui uu uf bb ss MM Ms mm dd"
 PAIRS = {"add": f"{MIXED} ss Mm mM mm", "sub": f"{MIXED} MM Mm mm", "mul": MIXED, "truediv": f"{MIXED} mm",
          **dict.fromkeys(("floordiv", "mod", "pow"), NUMBERS), **dict.fromkeys(("and_", "or_", "xor"), "bb ii"),
          **dict.fromkeys(("lt", "le", "gt", "ge"), ORDERED), **dict.fromkeys(("eq", "ne"), f"{ORDERED} cs ci")}
-UNARY = {"Invert": "bi", "Neg": "ifm", "Pos": "if", "Abs": "ifm", "IsNa": "biufsMmcd", "NotNull": "biufsMmcd", "Round": "if"}
+UNARY = {"Invert": "bi", "Neg": "ifm", "Pos": "if", "Abs": "ifm", "IsNa": "biufsMmcd", "NotNull": "biufsMmcd"}
 UFUNCS = {np.sqrt, np.exp, np.expm1, np.log, np.log1p, np.log2, np.log10, np.sin, np.cos, np.tan, np.arcsin, np.arccos, np.arctan,
           np.tanh, np.floor, np.ceil, np.absolute, np.radians, np.degrees, np.deg2rad, np.square, np.isnan, np.isfinite}
 
@@ -71,10 +71,9 @@ def binary_of_same_rows(translator: Translator, node: Any) -> Native:
 
 @rule("_expr", " ".join(UNARY))
 def unary(translator: Translator, node: Any) -> Native:
-    rows, arguments = translator.of(node.frame), node.operands[1:]
+    rows = translator.of(node.frame)
     need(rows.kinds <= set(UNARY[type(node).__name__]) and (rows.has_rows or len(rows.kinds) == 1), OTHER_DTYPES)
-    need(all(type(one) is int for one in arguments), "the option decimals")
-    return rows.with_columns(node.operation(rows.lazy, *arguments))
+    return rows.with_columns(node.operation(rows.lazy))
 
 
 @rule("_expr", "UFuncElemwise")
@@ -149,20 +148,3 @@ def where(translator: Translator, node: Any) -> Native:
                                  meta=rows.meta)
     need(not cannot_be_missing(rows.meta.dtype), "the values decide its dtype")
     return rows.with_columns(node.operation(rows.lazy, condition), meta=rows.meta)
-
-
-@rule("_expr", "Clip")
-def clip(translator: Translator, node: Any) -> Native:
-    rows, limits = translator.rows(node.frame, "if"), options_of(node, "lower", "upper")
-    need(rows.ndim == 1, "it is applied to a dataframe")
-    return rows.with_columns(rows.lazy.clip(**{name: fitting(translator, rows, rows.lazy, one) for name, one in limits.items()}))
-
-
-@rule("_expr", "Replace")
-def replace(translator: Translator, node: Any) -> Native:
-    rows, old = translator.rows(node.frame, "ifs"), node.to_replace
-    need(rows.ndim == 1 and node.regex is False, "it is applied to a dataframe, or has a pattern")
-    pairs = old if isinstance(old, dict) else dict.fromkeys(old if isinstance(old, list) else [old], node.operand("value"))
-    for value in (*pairs, *pairs.values()):
-        fitting(translator, rows, rows.lazy, value)
-    return rows.with_columns(rows.lazy.replace(pairs), meta=rows.meta)
