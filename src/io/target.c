@@ -196,9 +196,23 @@ dk_status target_open(struct target *target, struct memory *memory, const struct
     return error ? error_errno(err, error, path) : DK_OK;
 }
 
+void target_open_buffer(struct target *target, const struct target_type *type,
+                        const dk_file_options *options, struct writer *buffer)
+{
+    struct memory *memory = buffer->bytes.memory;
+    *target = (struct target){
+        .type = type, .memory = memory, .options = options, .path = "", .buffer = buffer};
+    vector_init(&target->notes, memory, 1);
+}
+
 dk_status target_write(struct target *target, const void *bytes, size_t nbytes, dk_error *err)
 {
     target->nbytes += (int64_t)nbytes;
+    if (target->buffer) {
+        if (nbytes)
+            writer_put(target->buffer, bytes, nbytes);
+        return target->buffer->failed ? error_nomem(err) : DK_OK;
+    }
     if (target->upload)
         return upload_write(target->upload, bytes, nbytes, err);
     int error = fs_write(&target->file, bytes, nbytes);
@@ -304,7 +318,7 @@ dk_status target_close(struct target *target, dk_status status, dk_error *err)
     int error = 0;
     if (target->upload)
         status = upload_close(target->upload, status, err);
-    else
+    else if (!target->buffer)
         error = fs_close(&target->file, target->staged, status == DK_OK ? 0 : ECANCELED);
     if (status == DK_OK && error)
         status = error_errno(err, error, target->path);

@@ -53,6 +53,7 @@ struct target {
     const char *staged;              /* borrowed; NULL: `path` is a stream */
     struct fs_file file;
     struct upload *upload; /* in its place, for a URL */
+    struct writer *buffer; /* borrowed; in its place, for a file in memory */
     struct text_sum sum;
     int64_t nbytes; /* written so far */
     int64_t nrows;
@@ -125,6 +126,9 @@ dk_status target_encode_table(const struct table_encoding *how, dk_table *table,
 dk_status target_open(struct target *target, struct memory *memory, const struct target_type *type,
                       const char *path, const char *staged, const dk_file_options *options,
                       dk_error *err) DK_NODISCARD;
+/* The same for a file whose bytes are appended to `buffer`. */
+void target_open_buffer(struct target *target, const struct target_type *type,
+                        const dk_file_options *options, struct writer *buffer);
 /* Errors: DK_EIO, DK_ETYPE (the columns are not those of the rows before), DK_ENOMEM. */
 dk_status target_put(struct target *target, const struct encoded *rows, dk_error *err) DK_NODISCARD;
 /* Encodes and puts all rows of a file.   Errors: those of both. */

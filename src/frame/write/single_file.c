@@ -21,8 +21,7 @@ static void release_writer(void *self)
     memory_free(memory, writer, sizeof(*writer));
 }
 
-/* The bytes without a copy; takes them, also on failure. */
-static dk_status lend_bytes(struct writer *bytes, dk_value *out)
+dk_status write_lend_bytes(struct writer *bytes, dk_value *out)
 {
     struct memory *memory = bytes->bytes.memory;
     size_t nbytes = bytes->bytes.count;
@@ -47,9 +46,9 @@ static dk_status put_encoded(struct memory *memory, struct encoded *encoded, dk_
                               [NROWS] = dk_value_int(encoded->nrows),
                               [TEXT_NBYTES] = dk_value_int(encoded->sum.nbytes),
                               [CRC] = dk_value_int(encoded->sum.crc)};
-    dk_status status = lend_bytes(&encoded->notes, &items[NOTES]);
+    dk_status status = write_lend_bytes(&encoded->notes, &items[NOTES]);
     if (status == DK_OK)
-        status = lend_bytes(&encoded->bytes, &items[BYTES]);
+        status = write_lend_bytes(&encoded->bytes, &items[BYTES]);
     if (status == DK_OK)
         return value_list(memory, items, NPARTS, out);
     for (int i = 0; i < NPARTS; i++)

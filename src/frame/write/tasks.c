@@ -10,6 +10,7 @@ static const struct {
     [TASK_ENCODE] = {{"frame.encode", REGISTRY_PYTHON ".encode"}, encode_partition},
     [TASK_PRECISIONS] = {{"frame.precisions", "frame.precisions"}, find_precisions},
     [TASK_DATA_FILES] = {{"frame.data_files", "frame.data_files"}, write_data_files},
+    [TASK_FILE_BYTES] = {{"frame.file_bytes", "frame.file_bytes"}, encode_file},
 };
 
 dk_status write_register(dk_context *dk, dk_error *err)

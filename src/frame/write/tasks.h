@@ -16,7 +16,8 @@ enum write_task {
     TASK_COMMIT,
     TASK_ENCODE,
     TASK_PRECISIONS,
-    TASK_DATA_FILES
+    TASK_DATA_FILES,
+    TASK_FILE_BYTES
 };
 
 dk_status write_register(dk_context *dk, dk_error *err) DK_NODISCARD;
@@ -61,6 +62,14 @@ dk_status find_precisions(dk_task *task, const dk_value *args, size_t nargs, dk_
 /* frame.data_files(rows, plan) -> the result of dk_write_data_files()   (data_files.c) */
 dk_status write_data_files(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
                            dk_error *err) DK_NODISCARD;
+
+/* frame.file_bytes(rows, options) -> the bytes of a file without index and header, for a caller
+ * that opens its files itself. The map has "format", and may have "compression", "group_rows",
+ * "metadata", "sep" and "na_rep" of dk_file_options.   (file_bytes.c) */
+dk_status encode_file(dk_task *task, const dk_value *args, size_t nargs, dk_value *result,
+                      dk_error *err) DK_NODISCARD;
+/* The bytes without a copy; takes them, also on failure.   (single_file.c) */
+dk_status write_lend_bytes(struct writer *bytes, dk_value *out) DK_NODISCARD;
 
 /* ---- what they share (encoding.c) ---- */
 

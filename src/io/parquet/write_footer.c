@@ -255,10 +255,14 @@ static void put_metadata(struct thrift_out *out, int64_t nrows, const struct par
                      labels ? metadata.names[labels] : NULL);
     parquet_describe_types(&arrow, &pandas, all->all, all->count);
     out->bytes->failed |= pandas.failed || arrow.failed;
+    /* A caller that gives both descriptions of the columns replaces the writer's. */
+    bool adds_pandas = !find_value(metadata, "pandas") || !find_value(metadata, "ARROW:schema");
+    bool adds_arrow = adds_pandas && gets_arrow_schema(all);
     thrift_put_list(out, 5, THRIFT_STRUCT,
-                    1 + (size_t)gets_arrow_schema(all) + metadata.count / 2 - (labels > 0));
-    put_pair(out, "pandas", &pandas);
-    if (gets_arrow_schema(all))
+                    (size_t)adds_pandas + (size_t)adds_arrow + metadata.count / 2 - (labels > 0));
+    if (adds_pandas)
+        put_pair(out, "pandas", &pandas);
+    if (adds_arrow)
         put_pair(out, "ARROW:schema", &arrow);
     for (size_t i = 0; i + 1 < metadata.count; i += 2)
         if (i + 1 != labels)
