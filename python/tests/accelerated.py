@@ -95,6 +95,23 @@ def assert_same(ours, dasks, is_ordered=True):
         assert np.isclose(ours, dasks, rtol=1e-9) if isinstance(dasks, float) else ours == dasks
 
 
+def assert_same_files(ours, dasks):
+    """Of two folders. Parquet files may differ in their bytes, but in nothing that a reader finds."""
+    import pyarrow.parquet as pq
+    names, expected = (sorted(one.relative_to(folder) for one in folder.rglob("*") if one.is_file()) for folder in (ours, dasks))
+    assert names == expected
+    for name in names:
+        if (data := (dasks / name).read_bytes())[:4] != b"PAR1":
+            assert (ours / name).read_bytes() == data, name
+            continue
+        with pq.ParquetFile(ours / name) as own, pq.ParquetFile(dasks / name) as other:
+            assert own.schema.equals(other.schema) and own.schema_arrow.equals(other.schema_arrow), name
+            assert own.schema_arrow.metadata == other.schema_arrow.metadata, name
+            assert (own.num_row_groups, own.metadata.num_rows) == (other.num_row_groups, other.metadata.num_rows), name
+            if not name.name.endswith("_metadata"):
+                assert_same(own.read().to_pandas(), other.read().to_pandas())
+
+
 def computed(program):
     with dask.config.set({"dataframe.shuffle.method": "tasks"}):  # whose order is the same in each run
         return dask.compute(program())[0]

@@ -105,6 +105,8 @@ def finished_column(column: Any, dtype: Any) -> Any:
     if isinstance(dtype, pd.CategoricalDtype):  # astype() would keep another order of the same categories
         values = pd.Categorical(column, dtype=dtype)
         return pd.Series(values, column.index) if isinstance(column, pd.Series) else pd.CategoricalIndex(values)
+    if cannot_be_missing(dtype) and column.dtype.kind in "iu" and column.hasnans:  # pandas rounds large integers too
+        return column.astype("float64")
     return column if column.dtype == dtype or cannot_be_missing(dtype) and column.hasnans else column.astype(dtype)
 
 

@@ -84,7 +84,8 @@ def compute(report: Report, original: Any, *args: Any, **options: Any) -> Any:
         if not any(map(is_frame, collections)):
             return repack(run_others(entry, original, collections, options))
         plan = plan_of(entry, collections, options)
-        results = original(*(plan.results() if plan else collections), **{**options, "traverse": False})
+        by_dask = functools.partial(original, **{**options, "traverse": False})
+        results = by_dask(*(plan.results(by_dask) if plan else collections))
     if report.compares and entry.native and not plan.writes:
         compare(report, results, lambda: original(*collections, **options))
     return repack(results)
@@ -140,12 +141,16 @@ def write(report: Report, original: Any, df: Any, *args: Any, **kwargs: Any) -> 
         if not given.get("compute", True):
             entry.reasons.append("with compute=False, the scheduler is not known yet")
         elif plan := plan_of(entry, [df], options):
-            from ._writing import written_natively
+            from ._writing import check_csv, with_csv_encoder
             [df] = plan.partitions(is_method=True)
+            is_whole, entry.is_whole = entry.is_whole, False
             with attempt(entry, f"{entry.verb}: "):
                 need(entry.verb == "to_csv", "it has no native rule")
-                return written_natively(plan, given)
-            entry.is_whole = False
+                check_csv(df, given)
+                entry.is_whole = is_whole
+                entry.native.append("to_csv")
+            if "to_csv" in entry.native:
+                df = with_csv_encoder(df, given.get("kwargs", {}))
         with paused():
             return original(df, *args, **kwargs)
 

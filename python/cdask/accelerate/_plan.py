@@ -2,33 +2,28 @@
 from __future__ import annotations
 
 import dataclasses
-import itertools
 import uuid
 from collections.abc import Callable, Sequence
 from typing import Any
 
 import dask
-import numpy as np
 from dask._expr import _ExprSequence, optimize_until
 from dask.dataframe.dask_expr import new_collection
 from dask.dataframe.dask_expr._reductions import ApplyConcatApply
 from dask.dataframe.dask_expr._shuffle import BaseSetIndexSortValues
 from dask.utils import key_split
 
-from .._computing._collections import compute
-from .._for_dask._dask_api import Alias, DataNode, Expr, FinalizeCompute, convert_legacy_graph
+from .._for_dask._dask_api import Expr, FinalizeCompute, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled
-from .._on_dask._dask_protocol import planned_together
-from ..dataframe._operations._dask_collections import blocks_of
 from . import _rules
-from ._declined import reason_of
-from ._dtypes import finished
+from ._declined import Declined, reason_of
+from ._guarded import file_source_of
+from ._leaves import Handover, Leaves
 from ._nodes import Aggregated, from_tasks
 from ._report import Entry
 from ._schedulers import Place
 from ._translator import Doubt, Index, Native, Order, Translator, class_of, inputs_first, single
-
-Leaves = list[tuple[Any, Native]]  # the topmost native nodes
+from ._writing import encoded_input, with_parquet_encoder
 
 
 def has_dasks_partitions(native: Native | None) -> bool:
@@ -68,27 +63,46 @@ class Plan:
 
     def __init__(self, collections: Sequence[Any], place: Place, entry: Entry) -> None:
         self.place, self.entry = place, entry
-        self.roots = [one.expr for one in collections]
+        self.roots = [self.with_encoder(one.expr) for one in collections]
         nodes = list(inputs_first(self.roots))
-        _rules.check_sources(nodes)
         self.may_skip_optimizer = _rules.may_skip_optimizer(nodes)
         self.writes = any(class_of(node).startswith("io.parquet.ToParquet") for node in nodes)
         self.confirmed: set[Doubt] = set()
-        self.values: dict[str, Any] = {}  # of the nodes that have been computed at once
-        self.tasks: dict[Any, Any] = {}  # of the other native nodes
-        self.names: dict[str, str] = {}  # in the keys of their partitions
+        self.handover = Handover(place, self.confirmed)
         self.native_roots: list[Native | None] = []
         self.has_failed = False
+        try:
+            _rules.check_sources(nodes)
+        except Declined as problem:  # a writer is native all the same
+            self.give_up(problem)
 
-    def results(self) -> Sequence[Any]:
-        """For each collection its result, or a collection that gives it."""
-        if self.may_skip_optimizer and (made := self.whole(self.roots, is_optimized=False)):
+    def with_encoder(self, root: Any) -> Any:
+        if class_of(root) == "io.parquet.ToParquet":
+            try:
+                root = with_parquet_encoder(root)
+                self.entry.native.append("to_parquet")
+            except Exception as problem:
+                self.entry.reasons.append(f"to_parquet: {reason_of(problem)}")
+        return root
+
+    def give_up(self, problem: Exception) -> None:
+        self.entry.reasons.append(reason_of(problem))
+        self.has_failed = True
+
+    def results(self, by_dask: Callable[..., Any] | None = None) -> Sequence[Any]:
+        """For each collection its result, or a collection that gives it. `by_dask` computes as the caller asked. Without it,
+        the caller does not wait."""
+        if self.has_failed:
+            return list(map(new_collection, self.roots))
+        if self.may_skip_optimizer and (made := self.whole(self.roots, False, by_dask)):
             return made
         roots = self.tuned(FinalizeCompute(_ExprSequence(*self.roots)))
-        return self.whole(roots, is_optimized=True) or self.mixed(roots, self.translator)
+        return self.whole(roots, True, by_dask) or self.mixed(roots, self.translator)
 
     def partitions(self, is_method: bool) -> Sequence[Any]:
         """For each collection one with the same partitions. A method optimizes its dataframe alone, which merges fewer files."""
+        if self.has_failed:
+            return list(map(new_collection, self.roots))
         roots = [optimize_until(self.roots[0], "tuned-logical")] if is_method else self.tuned(_ExprSequence(*self.roots))
         return self.mixed(roots, Translator(roots, self.confirmed, True))
 
@@ -101,20 +115,26 @@ class Plan:
     def tuned(sequence: Any) -> list[Any]:
         return list(optimize_until(sequence, "tuned-logical").operands)
 
-    def whole(self, roots: Sequence[Any], is_optimized: bool) -> Sequence[Any] | None:
+    def whole(self, roots: Sequence[Any], is_optimized: bool, by_dask: Callable[..., Any] | None) -> Sequence[Any] | None:
         """None: Dask has to compute a part."""
         def choose(translator: Translator) -> Leaves:
             leaves = [(root, dataclasses.replace(native, bounds=single(native.lazy))) for root in roots
                       if (native := translator.natives.get(root._name)) and native.pays and native.is_exact]
             return leaves if len(leaves) == len(roots) else []
 
-        leaves = self.settle(roots, is_optimized, choose, lambda node: not self.place.needs_graph)
-        if not leaves:
+        def hand_over(leaves: Leaves) -> None:
+            if by_dask is None:
+                names.update(self.handover.promises(leaves))
+            else:
+                self.handover.results(leaves, by_dask if self.place.needs_graph else None)
+
+        names: dict[str, str] = {}
+        if not self.settle(roots, is_optimized, choose, hand_over):
             return None
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
-        if not self.place.needs_graph:
-            return [self.values[root._name] for root in roots]
-        return [self.collection(self.tasks, root, (None, None), [(self.names[root._name], 0)]) for root in roots]
+        if by_dask is not None:
+            return [self.handover.values[root._name] for root in roots]
+        return [self.collection(self.handover.tasks, root, (None, None), [(names[root._name], 0)]) for root in roots]
 
     def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
@@ -127,64 +147,46 @@ class Plan:
                 native = translator.natives.get(node._name)
                 return bool(native and has_dasks_partitions(native) and (native.pays or type(node) is Aggregated)
                             and len(native.bounds or ()) == node.npartitions + 1
-                            and not (native.doubts and node._name in partial))
+                            and (node._name not in partial
+                                 or not native.doubts and (node.npartitions == 1 or file_source_of(node) is not None)))
             return [(node, translator.natives[node._name]) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
 
-        is_local = self.place.client is None and not self.place.needs_graph
-        leaves = self.settle(roots, True, choose, lambda node: is_local and type(node) is Aggregated)
+        # Nobody can look at the dtypes of the partitions on a cluster.
+        needs_exact_meta = self.place.client is not None and self.entry.verb == "persist"
+        leaves = self.settle(roots, True, choose, lambda leaves: self.handover.partitions(leaves, needs_exact_meta))
         natives = {node._name: native for node, native in leaves}
         self.native_roots = [natives.get(root._name) for root in roots]
-        self.entry.is_whole, self.entry.native = all(self.native_roots), _rules.steps_of([node for node, _ in leaves])
+        self.entry.is_whole = all(encoded_input(root)._name in natives for root in roots)
+        self.entry.native[:0] = _rules.steps_of([node for node, _ in leaves])
         if not self.entry.is_whole and not self.has_failed:
             self.entry.reasons += _rules.reasons_of(logical) or [
                 "only Dask's tasks give its partitions, index or categories" if leaves else _rules.NO_GAIN]
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
-        tasks = dict(self.tasks)
+        tasks = dict(self.handover.tasks)
         for node in inputs_first(roots, lambda node: node._name in natives):
-            tasks.update(self.leaf_tasks(node) if node._name in natives else node._layer())
+            tasks.update({} if node._name in natives else node._layer())
         tasks |= convert_legacy_graph(tasks)  # which drops futures
         return [self.collection(tasks, root, root.divisions, root.__dask_keys__()) for root in roots]
 
     def settle(self, roots: Sequence[Any], is_optimized: bool, choose: Callable[[Translator], Leaves],
-               is_wanted_now: Callable[[Any], bool]) -> Leaves:
-        """Translates until the chosen nodes have no doubts left. Those that are wanted now are computed in the same pass as the
-        doubts. This runs no function of the program's and writes nothing, so Dask can take over if it fails."""
+               hand_over: Callable[[Leaves], None]) -> Leaves:
+        """Translates until the chosen nodes are handed over without a true doubt."""
         while not self.has_failed:
             self.translator = Translator(roots, self.confirmed, is_optimized)
-            leaves = choose(self.translator)
-            doubts = {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.confirmed}
-            wanted = {node._name: native for node, native in leaves if is_wanted_now(node)}
+            if not (leaves := choose(self.translator)):
+                break
             try:
-                found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
-                                **self.place.options) if doubts or wanted else ()
-                if not any(answers := list(map(np.any, found[:len(doubts)]))):
-                    self.plan_tasks([(node, native) for node, native in leaves if node._name not in wanted])
-                    self.values = {name: finished(value, native.meta, False)
-                                   for (name, native), value in zip(wanted.items(), found[len(doubts):], strict=True)}
-                    return leaves
+                hand_over(leaves)
             except Exception as problem:
-                self.entry.reasons.append(reason_of(problem))
-                self.has_failed = True
-            else:  # the doubts of later nodes rest on a wrong answer
-                true = list(itertools.compress(doubts, answers))
+                self.give_up(problem)
+            else:
+                if not (true := self.handover.true_doubts):
+                    return leaves
+                # The doubts of later nodes rest on a wrong answer.
                 self.confirmed.update(doubt for doubt in true if doubt.node == true[0].node)
+            self.handover = Handover(self.place, self.confirmed)
         return []
-
-    def plan_tasks(self, leaves: Leaves) -> None:
-        tasks: dict[Any, Any] = {}
-        with planned_together([native.lazy for _, native in leaves]):
-            for node, native in leaves:
-                graph, self.names[node._name] = blocks_of(native.lazy, finished, native.meta, native.index is Index.RENUMBERED,
-                                                          bounds=native.bounds)
-                tasks.update(dask.utils.ensure_dict(graph))
-        self.tasks = tasks
-
-    def leaf_tasks(self, node: Any) -> dict[Any, Any]:
-        """They have the keys of Dask's own."""
-        if node._name in self.values:
-            return {key: DataNode(key, self.values[node._name]) for key in node.__dask_keys__()}
-        return {key: Alias(key, (self.names[node._name], key[1])) for key in node.__dask_keys__()}
 
     def collection(self, tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:
         """On a cluster its name is repeatable, so that a second persist() finds the results of the first."""

@@ -74,6 +74,11 @@ class Native:
         return isinstance(self.lazy, (FrameBase, SeriesBase)) and not isinstance(self.meta, pd.Index)
 
     @property
+    def shape(self) -> tuple[Any, ...]:
+        """The arguments by which _dtypes.finished() makes Dask's partition of a native one."""
+        return self.meta, self.index is Index.RENUMBERED
+
+    @property
     def ndim(self) -> int:
         return int(getattr(self.meta, "ndim", 0))
 
@@ -185,7 +190,7 @@ class Translator:
         if node._name not in self.natives:
             raise Declined
         found = self.used[node._name] = self.natives[node._name]
-        need(not found.is_final, "its input has unknown categories")
+        need(not found.is_final, "each partition of its input has categories or dtypes of its own")
         return found
 
     def rows(self, node: Any, kinds: str | None = None) -> Native:

@@ -1,54 +1,68 @@
-"""Writes CSV files natively where they get Dask's names and bytes."""
+"""Puts the engine's encoders into Dask's writers, which still check the arguments, and name and open the files."""
 from __future__ import annotations
 
-import itertools
+import functools
 import os
-import stat
+import types
+import uuid
 from typing import Any
 
-from fsspec.core import get_fs_token_paths
+from dask.dataframe.dask_expr import new_collection
+from dask.dataframe.io.parquet.arrow import ArrowDatasetEngine
 
-from ..dataframe import concat
-from ._declined import Declined, need
-from ._plan import Plan
-from ._translator import Index, Native
+from .._for_dask._dask_api import Task, TaskRef
+from ._declined import need
+from ._dtypes import dtypes_of
+from ._encoding import encoded_csv, fits_csv, fits_parquet, write_parquet
+from ._nodes import from_tasks
+from ._portable import portable
+from ._translator import class_of
 
-OPTIONS = {"index", "header", "sep", "na_rep", "single_file", "df", "filename", "scheduler", "compute", "compute_kwargs"}
-DEFAULTS = {"encoding": "utf-8", "mode": "wt", "compression": None, "name_function": None, "storage_options": None}
+CSV_OPTIONS = {"index", "header", "index_label", "columns", "sep", "na_rep"}
+CSV_DEFAULTS = {"float_format": (None,), "date_format": (None,), "quoting": (None, 0), "quotechar": ('"',), "decimal": (".",),
+                "lineterminator": (None, "\n"), "doublequote": (True,), "escapechar": (None,), "chunksize": (None,)}
+NA_REP_MAX = 32  # pandas cuts a longer one in columns of floats
+PARQUET_OPTIONS = {"compression", "custom_metadata", "schema", "index_cols", "row_group_size"}
+CODECS = {"none", "snappy", "gzip", "zstd", "lz4"}
 
 
-def checked_paths(native: Native, options: dict[str, Any]) -> list[str]:
-    """Errors: Declined."""
+def check_csv(df: Any, arguments: dict[str, Any]) -> None:
+    """Errors: Declined, pandas has to format the rows for a to_csv() with these arguments."""
+    options = arguments.get("kwargs", {})
     for name, value in options.items():
-        need(name in OPTIONS or name in DEFAULTS and value == DEFAULTS[name], f"the option {name}")
-    target, count = options["filename"], len(native.bounds or ()) - 1
-    need(isinstance(target, (str, os.PathLike)) and ":" not in str(target), "the files are remote, or listed")
-    need(native.index is Index.SAME or options.get("index") is False, "only Dask's tasks give its index")
-    need(native.kinds <= set("biufsM") and native.meta.index.nlevels == 1, "pandas formats these dtypes")
-    if options.get("single_file"):
-        need("*" not in str(target), "the name has a *")
-        paths = [os.path.abspath(os.path.expanduser(target))]
-    else:
-        paths = get_fs_token_paths(target, "wt", count)[2]
-    # cdask replaces a file by renaming another, where Dask writes into it.
-    found = [os.lstat(path) for path in paths if os.path.lexists(path)]
-    need(all(stat.S_ISREG(one.st_mode) and one.st_nlink == 1 for one in found), "a file is a link or a device")
-    return list(map(os.path.normpath, paths))
+        need(name in CSV_OPTIONS or value in CSV_DEFAULTS.get(name, ()), f"the option {name}")
+    sep, na_rep = options.get("sep", ","), options.get("na_rep", "")
+    need(sep in (*",;|\t :^~\x01",), "the option sep")
+    need(type(na_rep) is str and len(na_rep) <= NA_REP_MAX and na_rep.isprintable(), "the option na_rep")
+    need("b" not in arguments.get("mode", "") and os.linesep == "\n", "the option mode")
+    need(all(map(fits_csv, dtypes_of(df._meta))), "pandas formats these dtypes")
 
 
-def written_natively(plan: Plan, arguments: dict[str, Any]) -> list[str]:
-    """What Dask's to_csv() returns for these arguments. After an error nothing is written, and Dask can take over."""
-    [native] = plan.native_roots
-    if native is None or not native.has_rows or native.is_final or plan.values:
-        raise Declined("Dask's tasks give its rows")
-    need(not plan.place.needs_graph, "callbacks or options need Dask's own scheduler")
-    options = {**arguments, **arguments.get("kwargs", {})}
-    options.pop("kwargs", None)
-    paths = checked_paths(native, options)
-    passed = {name: options[name] for name in ("index", "header", "sep", "na_rep", "single_file") if name in options}
-    need(None not in (passed.get("sep", ""), passed.get("na_rep", "")), "pandas does not take None for its defaults")
-    rows, bounds = native.lazy, native.bounds or ()
-    if rows.npartitions != len(bounds) - 1:
-        rows = concat([rows.partitions[start:end].repartition(npartitions=1) for start, end in itertools.pairwise(bounds)])
-    rows.to_csv(paths[0] if passed.get("single_file") else paths, compression=None, compute_kwargs=plan.place.options, **passed)
-    return paths
+def with_csv_encoder(df: Any, options: dict[str, Any]) -> Any:
+    """What Dask's to_csv() gets instead of `df`."""
+    df, name = df.optimize().optimize(), f"encode-csv-{uuid.uuid4().hex}"  # as often as to_csv() does
+    encode = portable(functools.partial(encoded_csv, options=options))
+    tasks = {(name, i): Task((name, i), encode, TaskRef(key)) for i, key in enumerate(df.__dask_keys__())}
+    return new_collection(from_tasks({**df.__dask_graph__(), **tasks}, df._meta, df.divisions, list(tasks), f"all-{name}"))
+
+
+def with_parquet_encoder(node: Any) -> Any:
+    """Another ToParquet.   Errors: Declined."""
+    options, schema = node.write_kwargs, node.write_kwargs.get("schema")
+    need(node.engine is ArrowDatasetEngine, "the option engine")
+    for name in options:
+        need(name in PARQUET_OPTIONS, f"the option {name}")
+    need(str(options["compression"]).lower() in CODECS, "the option compression")
+    size = options.get("row_group_size")
+    need(size is None or type(size) is int and size > 0, "the option row_group_size")
+    need(set(node.partition_on) < set(node.frame.columns if schema is None else schema.names), "it has only keys")
+    need(all(fits_parquet(field) for field in schema or () if field.name not in node.partition_on), "pyarrow stores these types")
+    engine = types.SimpleNamespace(write_partition=portable(write_parquet), write_metadata=node.engine.write_metadata,
+                                   __dask_tokenize__=functools.partial(str, __name__))
+    return node.substitute_parameters({"engine": engine})
+
+
+def encoded_input(root: Any) -> Any:
+    """The rows of a lowered writer that has the engine's encoder. Any other node is returned itself."""
+    is_encoded = class_of(root) == "io.parquet.ToParquetBarrier" and type(root.engine) is types.SimpleNamespace
+    return root.frame.frame if is_encoded else root

@@ -87,6 +87,11 @@ def map_values(translator: Translator, node: Any) -> Native:
     dtype = pd.Series(list(mapping), dtype=rows.meta.dtype).map(mapping).dtype
     values = rows.lazy.map(mapping)
     if not cannot_be_missing(dtype):
+        # pandas maps to floats where a value is missing, also if it then restores a nullable storage.
+        floats = pd.Series([*mapping, None], dtype=rows.meta.dtype).map(mapping).dtype if dtype.kind in "iu" else dtype
+        if floats != dtype and translator.occurs(values.isna()):
+            need(max(map(abs, mapping.values())) < 2**53, "Dask rounds large integers only in some partitions")
+            return result_of(rows, values.astype("float64"), floats, has_mixed_dtypes=not rows.is_single)
         return result_of(rows, values, dtype)
     has_gaps = translator.occurs(values.isna())
     return with_floats(translator, result_of(rows, values if has_gaps else values.fillna(0).astype(dtype), dtype),

@@ -15,6 +15,8 @@ from .._declined import need
 from .._dtypes import check_source, dtypes_of
 from .._translator import Index, Native, Translator, rule
 
+CLUSTER_NBYTES_MIN = 4 << 20  # of a partition. One that is still being computed has a negative size
+
 _metas: dict[str, Any] = {}  # of the persisted results of native tasks, by their node's name
 
 
@@ -69,4 +71,6 @@ def persisted(translator: Translator, node: Any) -> Native:
     if all(type(part) in (pd.DataFrame, pd.Series) for part in parts):
         return of_parts([pruned(part, columns) for part in parts])
     need(node._name in _metas and all(isinstance(part, TaskRef) for part in parts), "only running it shows its dtypes")
+    sizes = parts[0].client.nbytes([part.key for part in parts], summary=False).values()
+    need(min(sizes) < 0 or max(sizes) >= CLUSTER_NBYTES_MIN, "its partitions are too small to pay for more tasks on a cluster")
     return of_calls([delayed(pruned)(part, columns) for part in parts], pruned(_metas[node._name], columns))

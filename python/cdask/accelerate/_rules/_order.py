@@ -6,8 +6,11 @@ import itertools
 from collections.abc import Callable
 from typing import Any
 
+import dask
 import pandas as pd
-from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex
+from dask.dataframe.dask_expr._reductions import ApplyConcatApply, Unique
+from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex, BaseSetIndexSortValues
+from dask.utils import get_default_shuffle_method
 
 from ... import dataframe as dd
 from ...dataframe._calls._same_rows import beside, columns_of
@@ -23,6 +26,26 @@ COUNTS = ("_reductions.Count", "_reductions.Len", "_reductions.Size")
 
 def need_order(rows: Native) -> None:
     need(rows.order is not Order.OTHER, "only Dask's tasks give the order of its input")
+
+
+def repeats_order(node: Any) -> bool:
+    """Whether Dask's shuffle gives the same order in each run. On disk, rows arrive as their threads finish."""
+    return ((node.shuffle_method or get_default_shuffle_method()) != "disk"
+            or dask.config.get("scheduler", None) in ("sync", "synchronous", "single-threaded"))
+
+
+def shows_order(translator: Translator, node: Any) -> bool:
+    """Whether the program gets the node's rows in their order, and may pair them with another result of the same node."""
+    seen, waiting = set(), list(translator.consumers[node._name])
+    while waiting:
+        if (one := waiting.pop()) is None:
+            return True
+        reorders = (isinstance(one, (ApplyConcatApply, BaseSetIndexSortValues)) and not isinstance(one, Unique)
+                    or class_of(one).startswith(("_groupby.", "tseries.")))
+        if one._name not in seen and not reorders and class_of(one) != "_expr.Head":
+            seen.add(one._name)
+            waiting += translator.consumers[one._name]
+    return False
 
 
 def with_partition_numbers(bounds: tuple[int, ...], lazies: list[Any]) -> list[Any]:

@@ -15,7 +15,7 @@ from .._dtypes import dtypes_of, kind_of
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import numbering, with_index
-from ._order import check_ties, need_order
+from ._order import check_ties, need_order, repeats_order, shows_order
 
 CONDITIONS = (ast.Expression, ast.BoolOp, ast.boolop, ast.Compare, ast.Eq, ast.NotEq, ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.Name,
               ast.Load, ast.Constant, ast.BinOp, ast.BitAnd, ast.BitOr, ast.Add, ast.Sub, ast.Mult, ast.UnaryOp, ast.USub)
@@ -68,6 +68,10 @@ def has_other_ties(rows: Native, is_stable: bool) -> bool:
 def order_of_sort(translator: Translator, node: Any, keys: list[Any]) -> Order:
     """pandas' sort by one key is not stable. Dask shuffles several partitions, unless compute() has merged them."""
     rows = translator.rows(node.frame.frame if class_of(node.frame) == "_repartition.Repartition" else node.frame)
+    if (not rows.is_single or rows.order is Order.RANDOM) and repeats_order(node) and shows_order(translator, node):
+        if rows.order is not Order.SAME or len(keys) == 1:
+            check_ties(translator, rows.lazy, keys)
+        return Order.RANDOM
     if not rows.is_single and rows.order is not Order.OTHER:
         return Order.RANDOM
     if has_other_ties(rows, len(keys) > 1):

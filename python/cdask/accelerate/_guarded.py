@@ -1,0 +1,103 @@
+"""Native steps that need nothing but their own partition of a file. One task reads it, computes it and checks its doubts.
+If a doubt is true or the engine fails, that task runs Dask's own steps instead. So no file is read ahead."""
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import functools
+import operator
+from collections.abc import Sequence
+from typing import Any
+
+import dask.core
+from dask.base import tokenize
+from dask.dataframe.dask_expr._expr import Blockwise
+
+from .. import _abi
+from .._conversion._schema import Schema
+from .._for_dask._dask_api import Task, TaskRef, convert_legacy_graph
+from .._on_dask._dask_joint_plan import culled, joint_graphs
+from .._on_dask._dask_protocol import expression_of
+from .._on_dask._dask_worker import finish
+from .._serializing import _pickling
+from ..dataframe._calls._same_rows import columns_of
+from ..dataframe._expression._kinds import FrameBase, SeriesBase
+from . import _rules
+from ._dtypes import finished
+from ._portable import portable
+from ._translator import RULES, Doubt, Native, class_of, inputs_first
+
+
+@dataclasses.dataclass
+class Guarded:
+    tasks: dict[Any, Any]  # with the keys of Dask's own
+    doubts: dict[Doubt, Any]  # which they check
+
+
+def file_source_of(node: Any) -> Any:
+    """The reader of whose partition i the node makes its partition i, or None."""
+    nodes = [one for one in inputs_first([node]) if class_of(one) not in _rules.ARGUMENTS]
+    source, *others = _rules.sources_among(nodes)
+    is_blockwise = all(isinstance(one, Blockwise) and one.npartitions == node.npartitions for one in nodes)
+    return source if is_blockwise and not others and RULES[class_of(source)][1] else None
+
+
+def native_parts(tasks: dict[Any, Any], leaves: list[list[Any]], doubts: list[Any], shapes: bytes) -> list[Any] | None:
+    found, tables = dask.core.get(tasks, [doubts, leaves])
+    if any(_abi.dk_table_nrows(one.value.as_.table) for one in found):
+        return None
+    return [finished(finish(schema, pieces), *shape)
+            for pieces, (schema, *shape) in zip(tables, _pickling.unpickled(shapes), strict=True)]
+
+
+def run(native: tuple[Any, ...], tasks: dict[Any, Any], keys: list[Any]) -> Any:
+    """The partition of one leaf, or a sequence of them."""
+    parts = None
+    with contextlib.suppress(Exception):
+        parts = native_parts(*native)
+    parts = parts or dask.core.get(tasks, keys)
+    return parts if len(keys) > 1 else parts[0]
+
+
+def true_rows(mask: Any) -> Any:
+    mask = functools.reduce(operator.or_, columns_of(mask))
+    return mask[mask]
+
+
+def native_graphs(lazies: list[Any], bounds: tuple[int, ...]) -> list[tuple[dict[Any, Any], list[list[Any]]]] | None:
+    """For each of Dask's partitions its tasks, and the keys of each lazy object. None: partitions share a task."""
+    frames = {expression_of(one): one._frame for one in lazies}
+    graphs = dict(zip(frames, joint_graphs(list(frames.values()), None), strict=True))
+    tasks = {key: task for graph in graphs.values() for key, task in graph.tasks.items()}
+    parts, count = [], 0
+    for start, end in zip(bounds, bounds[1:], strict=False):
+        keys = []
+        for graph in (graphs[expression_of(one)] for one in lazies):
+            firsts = graph.first_pieces or ([0, len(graph.keys)] if bounds[-1] == 1 else range(len(graph.keys) + 1))
+            keys.append(graph.keys[firsts[start]:firsts[end]])
+        parts.append((culled(tasks, [key for some in keys for key in some]), keys))
+        if (count := count + len(parts[-1][0])) > len(tasks):
+            return None
+    return parts
+
+
+def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any]) -> Guarded | None:
+    """The leaves have one source. Their tasks take over those of the doubts that they can. None: they are not independent."""
+    nodes, natives = zip(*leaves, strict=True)
+    bounds, lazies = natives[0].bounds, [one.lazy for one in natives]
+    if not all(one.has_rows and one.bounds == bounds for one in natives):
+        return None
+    doubts = {key: mask for key, mask in doubts.items() if any(key in one.doubts for one in natives)
+              and isinstance(mask, (FrameBase, SeriesBase)) and mask.npartitions == bounds[-1]}
+    if (graphs := native_graphs([*lazies, *map(true_rows, doubts.values())], bounds)) is None:
+        return guarded(leaves, {}) if doubts else None
+    shapes = _pickling.pickled([(_pickling.pickled(Schema(one.lazy, has_divisions=False)), *one.shape) for one in natives])
+    dasks = convert_legacy_graph({key: task for node in inputs_first(nodes) for key, task in node._layer().items()})
+    name = nodes[0]._name if len(nodes) == 1 else f"native-{tokenize([node._name for node in nodes])}"
+    tasks, function = [], portable(run)
+    for i, (graph, keys) in enumerate(graphs):
+        wanted = [(node._name, i) for node in nodes]
+        native = graph, keys[:len(nodes)], [key for some in keys[len(nodes):] for key in some], shapes
+        tasks.append(Task((name, i), functools.partial(function, native, culled(dasks, wanted), wanted), _data_producer=True))
+        tasks += [Task(key, operator.getitem, TaskRef((name, i)), j) for j, key in enumerate(wanted) if len(nodes) > 1]
+    return Guarded({task.key: task for task in tasks}, doubts)

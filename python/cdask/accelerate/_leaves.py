@@ -1,0 +1,114 @@
+"""Hands the topmost native nodes to Dask, in such a way that no error of the engine's reaches the program."""
+from __future__ import annotations
+
+import dataclasses
+import itertools
+from collections.abc import Callable, Container
+from typing import Any
+
+import dask
+import numpy as np
+
+from .._computing._collections import compute, persist
+from .._for_dask._dask_api import Alias, DataNode
+from .._on_dask._dask_protocol import planned_together
+from ..dataframe._operations._dask_collections import blocks_of
+from ._dtypes import finished
+from ._guarded import file_source_of, guarded
+from ._schedulers import Place
+from ._translator import Doubt, Native, class_of, inputs_first
+
+Leaves = list[tuple[Any, Native]]
+SHUFFLES = ("_shuffle.TaskShuffle", "_shuffle.DiskShuffle", "_shuffle.P2PShuffle", "_merge.HashJoinP2P")
+
+
+def holds_all_rows(node: Any) -> bool:
+    return node.npartitions == 1 or any(class_of(one) in SHUFFLES for one in inputs_first([node]))
+
+
+def dry_run(lazy: Any) -> Any:
+    """Computes every value, and keeps none."""
+    return lazy.memory_usage(deep=True)
+
+
+class Handover:
+    """One attempt. It runs no function of the program's and writes nothing, so Dask can take over if it fails."""
+
+    def __init__(self, place: Place, confirmed: Container[Doubt]) -> None:
+        self.place, self.confirmed = place, confirmed
+        self.true_doubts: list[Doubt] = []  # if there are any, the rest is void
+        self.values: dict[str, Any] = {}  # of the leaves that have been computed at once
+        self.tasks: dict[Any, Any] = {}  # which give the leaves' partitions under the keys of Dask's own
+
+    def doubts_of(self, leaves: Leaves) -> dict[Doubt, Any]:
+        return {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.confirmed}
+
+    def compute(self, *lazies: Any) -> Any:
+        return compute(*lazies, **self.place.options)
+
+    def results(self, leaves: Leaves, by_dask: Callable[..., Any] | None) -> None:
+        """Computes whole results, in the same pass as their doubts. `by_dask` runs them on Dask's scheduler."""
+        doubts = self.doubts_of(leaves)
+        found = (by_dask or self.compute)(*(mask.any() for mask in doubts.values()), *(one.lazy for _, one in leaves))
+        self.take(doubts, leaves, found)
+
+    def promises(self, leaves: Leaves) -> dict[str, str]:
+        """For a caller that does not wait. Returns the name in the key of each result."""
+        doubts = self.doubts_of(leaves)
+        self.take(doubts, [], self.compute(*(mask.any() for mask in doubts.values())))
+        return {} if self.true_doubts else self.add_native_tasks(leaves)
+
+    def partitions(self, leaves: Leaves, needs_exact_meta: bool) -> None:
+        """A leaf that cannot be guarded is computed now. Its rows are kept if it holds them all anyway, and spill."""
+        others, doubts = self.guard(leaves, needs_exact_meta)
+        wanted: Leaves = []
+        kept: Leaves = []
+        streamed: Leaves = []
+        for node, native in others:
+            is_wanted = node.npartitions == 1 and (self.place.client is None or not native.has_rows)
+            (wanted if is_wanted else kept if holds_all_rows(node) else streamed).append((node, native))
+        asked = [*(mask.any() for mask in doubts.values()), *(one.lazy for _, one in wanted),
+                 *(dry_run(one.lazy) for _, one in streamed)]
+        if kept:
+            asked, lazies = persist(asked, [one.lazy for _, one in kept], **self.place.options)
+            kept = [(node, dataclasses.replace(one, lazy=lazy)) for (node, one), lazy in zip(kept, lazies, strict=True)]
+            asked += [lazy.shape[0] for lazy in lazies]  # a cluster reports errors only to those who wait
+        self.take(doubts, wanted, self.compute(*asked))
+        if self.true_doubts:
+            return
+        names = self.add_native_tasks(kept + streamed)
+        for key in (key for node, _ in others for key in node.__dask_keys__()):
+            self.tasks[key] = Alias(key, (names[key[0]], key[1])) if key[0] in names else DataNode(key, self.values[key[0]])
+
+    def guard(self, leaves: Leaves, needs_exact_meta: bool) -> tuple[Leaves, dict[Doubt, Any]]:
+        """Returns the leaves that cannot be guarded, and the doubts to be answered now."""
+        groups: dict[str | None, Leaves] = {}
+        for leaf in leaves:
+            groups.setdefault(getattr(file_source_of(leaf[0]), "_name", None), []).append(leaf)
+        others, doubts, checked = groups.pop(None, []), self.doubts_of(leaves), dict[Doubt, Any]()
+        for group in groups.values():
+            if made := guarded(group, {} if needs_exact_meta else self.doubts_of(group)):
+                self.tasks |= made.tasks
+                checked |= made.doubts
+            else:
+                others += group
+        for key in checked.keys() - self.doubts_of(others).keys():
+            if key.node in groups:  # Dask has sampled the file
+                del doubts[key]
+            else:  # if it is true there, it probably is everywhere, and another translation saves the steps before it
+                doubts[key] = doubts[key].partitions[0]
+        return others, doubts
+
+    def take(self, doubts: dict[Doubt, Any], wanted: Leaves, found: Any) -> None:
+        self.true_doubts = list(itertools.compress(doubts, map(np.any, found[:len(doubts)])))
+        if not self.true_doubts:
+            self.values = {node._name: finished(value, *native.shape)
+                           for (node, native), value in zip(wanted, found[len(doubts):], strict=False)}
+
+    def add_native_tasks(self, leaves: Leaves) -> dict[str, str]:
+        names = {}
+        with planned_together([native.lazy for _, native in leaves]):
+            for node, native in leaves:
+                graph, names[node._name] = blocks_of(native.lazy, finished, *native.shape, bounds=native.bounds)
+                self.tasks.update(dask.utils.ensure_dict(graph))
+        return names

@@ -1,0 +1,141 @@
+"""The steps to which Dask lowers joins, sorts and distinct rows. Dask's own functions give each row its partition number, and
+the engine's shuffle is stable. So partitions have the rows and the order that they get from Dask's task shuffle."""
+from __future__ import annotations
+
+import functools
+import itertools
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import pandas as pd
+from dask.dataframe.dask_expr._reductions import DropDuplicates
+from dask.dataframe.shuffle import set_partitions_pre
+from dask.utils import M
+
+from ... import dataframe as dd
+from ...dataframe._calls._same_rows import beside
+from ...dataframe._functions._rowwise import rowwise
+from .._declined import Declined, need
+from .._dtypes import dtypes_of, finished, kind_of
+from .._translator import Index, Native, Order, Translator, rule
+from ._arguments import OTHER_DTYPES, listed
+from ._columns import OTHER_INDEX, with_index
+from ._order import hashed
+from ._rows import check_keys
+
+INDEX = "\x7findex"
+KEYS = "biufsMm"
+PARTITIONS_MAX = 1000  # of a step that has an expression for each
+
+
+def partitioned(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node)
+    need(rows.bounds and rows.order is Order.SAME, "only Dask's tasks give the partitions of its input")
+    need(not rows.has_mixed_dtypes, "its input has integers in some partitions, and floats in others")
+    return rows
+
+
+def each_partition(function: Callable[..., Any], *inputs: Native) -> tuple[Any, tuple[int, ...]]:
+    """What `function` builds of the lazy rows of each of Dask's partitions, and its bounds."""
+    need(len(inputs[0].bounds or ()) <= PARTITIONS_MAX, "it has too many partitions")
+    parts = list(map(function, *([one.lazy.partitions[start:end] for start, end in itertools.pairwise(one.bounds or ())]
+                                 for one in inputs)))
+    return dd.concat(parts), (0, *itertools.accumulate(one.npartitions for one in parts))
+
+
+def hashed_like(keys: pd.DataFrame, like: pd.DataFrame, count: int, announced: list[Any]) -> pd.Series:
+    return hashed(finished(keys.copy(deep=False), like, True), count, announced).set_axis(keys.index)
+
+
+def hash_numbers(rows: Native, labels: list[Any], count: int, announced: Any) -> Any:
+    check_keys(rows, labels, KEYS)
+    function = functools.partial(hashed_like, like=rows.meta[labels], count=count, announced=dtypes_of(announced[labels]))
+    return rowwise(function, beside([rows.lazy[labels]]), meta=pd.Series(dtype="int64"))
+
+
+@rule("_shuffle", "AssignPartitioningIndex")
+def assign_hashes(translator: Translator, node: Any) -> Native:
+    rows = partitioned(translator, node.frame)
+    need(rows.ndim == 2 and not node.index_shuffle and type(node.partitioning_index) is list, "its keys are no columns")
+    numbers = hash_numbers(rows, node.partitioning_index, node.npartitions_out, node.operand("meta"))
+    return rows.with_columns(rows.lazy._assigned({node.index_name: numbers.astype(node._meta[node.index_name].dtype)}))
+
+
+def ranged(keys: pd.Series, like: pd.Series, options: list[Any]) -> pd.Series:
+    return pd.Series(set_partitions_pre(finished(keys.copy(deep=False), like, True), *options), keys.index, "int64")
+
+
+@rule("_shuffle", "_SetPartitionsPreSetIndex")
+def range_numbers(translator: Translator, node: Any) -> Native:
+    keys = partitioned(translator, node.frame)
+    need(keys.kinds <= set(KEYS), OTHER_DTYPES)
+    function = functools.partial(ranged, like=keys.meta, options=[node.new_divisions, node.ascending, node.na_position])
+    return keys.with_columns(rowwise(function, keys.lazy, meta=pd.Series(dtype="int64")),
+                             meta=pd.Series(index=keys.meta.index, dtype="int64"))
+
+
+def shuffled(rows: Native, numbers: Any, count: int, keeps_index: bool) -> Native:
+    """With divisions that cover every int32, set_index() computes nothing ahead."""
+    lazy, limits = rows.lazy, np.iinfo("int32")
+    if keeps_index := keeps_index and rows.index is Index.SAME and rows.meta.index.nlevels == 1:
+        lazy = lazy._assigned({INDEX: lazy.index.to_series()})
+    lazy = lazy.set_index(numbers.astype("int32").rename(None), divisions=[limits.min, *range(1, count), limits.max])
+    if keeps_index:
+        lazy = lazy.set_index(INDEX, sort=False).rename_axis(rows.meta.index.names)
+    return Native(lazy.clear_divisions(), tuple(range(count + 1)), Index.SAME if keeps_index else Index.OTHER, meta=rows.meta)
+
+
+@rule("_shuffle", "TaskShuffle DiskShuffle P2PShuffle", pays=True)
+def shuffle(translator: Translator, node: Any) -> Native:
+    rows, label = partitioned(translator, node.frame), node.partitioning_index
+    need(label == "_partitions" and not node._filtered, "only some of its partitions are needed")
+    made = shuffled(rows, rows.lazy[label], node.npartitions_out, not node.ignore_index)
+    return made.with_columns(made.lazy[node.columns], meta=rows.meta[node.columns])
+
+
+@rule("_shuffle", "_SetIndexPost")
+def set_shuffled_index(translator: Translator, node: Any) -> Native:
+    rows = translator.rows(node.frame)
+    return rows.with_columns(with_index(rows, rows.lazy, node.set_name, node.drop).rename_axis([node.index_name]),
+                             index=Index.SAME)
+
+
+def check_stable(dtypes: list[Any]) -> None:
+    """NumPy's quicksort, which pandas takes for one key, gives ties an order of its own."""
+    if len(dtypes) == 1 and (kind_of(dtypes[0]) != "s" or getattr(dtypes[0], "storage", None) != "pyarrow"):
+        raise Declined("pandas orders the equal keys of each partition")
+
+
+@rule("_shuffle", "SortValuesBlockwise", pays=True)
+def sort_partitions(translator: Translator, node: Any) -> Native:
+    rows, options = partitioned(translator, node.frame), dict(node.sort_kwargs)
+    renumbers = options.pop("ignore_index")
+    need(node.sort_function is M.sort_values and options.keys() == {"by", "ascending", "na_position"}, "the option sort_function")
+    check_keys(rows, keys := listed(options["by"]), KEYS)
+    check_stable(dtypes_of(rows.meta[keys]))
+    lazy, bounds = each_partition(lambda part: part.sort_values(**options), rows)
+    if renumbers:
+        return Native(lazy, bounds, Index.RENUMBERED, meta=rows.meta.reset_index(drop=True))
+    return rows.with_rows(lazy, bounds=bounds, meta=rows.meta)
+
+
+@rule("_shuffle", "SortIndexBlockwise", pays=True)
+def sort_partitions_by_index(translator: Translator, node: Any) -> Native:
+    rows = partitioned(translator, node.frame)
+    need(rows.index is Index.SAME, OTHER_INDEX)
+    check_stable([rows.meta.index.dtype])
+    lazy, bounds = each_partition(lambda part: part.sort_index(), rows)
+    return rows.with_rows(lazy, bounds=bounds, meta=rows.meta)
+
+
+@rule("_reductions", "Chunk Aggregate", pays=True)
+def distinct_in_partitions(translator: Translator, node: Any) -> Native:
+    need(node.kind is DropDuplicates, "it has no native rule")
+    rows, options = partitioned(translator, node.frame), dict(node._kwargs)
+    renumbers = options.pop("ignore_index")
+    check_keys(rows, rows.lazy._names() if options.get("subset") is None else listed(options["subset"]))
+    lazy, bounds = each_partition(lambda part: part.drop_duplicates(**options), rows)
+    if renumbers:
+        return Native(lazy, bounds, Index.RENUMBERED, meta=rows.meta.reset_index(drop=True))
+    return rows.with_rows(lazy, bounds=bounds, meta=rows.meta)

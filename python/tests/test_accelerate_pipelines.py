@@ -1,0 +1,98 @@
+"""Native shuffles give Dask's partitions, and a failure of the engine's never reaches the program."""
+import numpy as np
+import pandas as pd
+import pytest
+
+dd = pytest.importorskip("dask.dataframe")
+
+import dask  # noqa: E402
+from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, write_sources  # noqa: E402
+
+import cdask.dataframe  # noqa: E402
+
+# With the last step that has to be native.
+SHUFFLES = {"df.merge(other, on='id')": "Merge", "df.merge(other, on='id', how='left')": "Merge",
+            "df.merge(other, on=['s', 'k'], how='outer')": "Merge", "other.merge(df, on='s', how='right')": "Merge",
+            "df.sort_values('k', ascending=False)": "Shuffle", "df.sort_values(['x', 'city'], ignore_index=True)": "SortValues",
+            "df.set_index('t')": "Shuffle", "df.set_index('city')": "SortIndex",
+            "df.set_index('k', divisions=[1, 3, 5, 90, 99])": "Shuffle", "df.drop_duplicates(['k', 's'], keep='last')": "Aggregate",
+            "df[['k', 'city']].drop_duplicates().set_index('k')": "SetIndexPost", "df.shuffle('x', npartitions=2)": "Shuffle"}
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    return write_sources(tmp_path_factory.mktemp("sources"))
+
+
+def built(form, folder):
+    other = SOURCES["parquet"](folder)
+    return eval(form, {"df": SOURCES["csv"](folder), "other": other[other.y > 2][["id", "k", "s", "n", "flag"]]})
+
+
+def check_files(form, folder, tmp_path):
+    def write(to):
+        df.to_parquet(to)
+        df.map_partitions(lambda part: part.assign(dtypes=str(list(part.dtypes)))).to_csv(to)
+
+    df = built(form, folder)
+    write(tmp_path / "dasks")
+    with accelerated() as entries:
+        write(tmp_path / "ours")
+    assert_same_files(tmp_path / "ours", tmp_path / "dasks")
+    return " ".join(entries[-1].native)
+
+
+@pytest.mark.parametrize("form", SHUFFLES)
+def test_writers_and_functions_get_the_partitions_of_dask(folder, tmp_path, form):
+    with dask.config.set({"dataframe.shuffle.method": "tasks"}):
+        assert SHUFFLES[form] in check_files(form, folder, tmp_path)
+
+
+def test_shuffles_and_writers_on_a_cluster(folder, tmp_path):
+    distributed = pytest.importorskip("distributed")
+    with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None, host="127.0.0.1"):
+        assert "HashJoinP2P" in check_files("df.merge(other, on='id', how='left')", folder, tmp_path / "join")
+        assert "P2PShuffle" in check_files("df.set_index('k')", folder, tmp_path / "sort")
+
+
+@pytest.mark.parametrize("method", ["tasks", "disk"])
+def test_features_and_labels_of_a_join_pair_up(folder, method):
+    with dask.config.set({"dataframe.shuffle.method": method}), accelerated():
+        both = built("df.merge(other, on='id')", folder)
+        assert_same(both[["id"]].compute().id, both.id.map_partitions(lambda part: part).compute())
+
+
+def test_a_sort_has_the_ties_of_a_shuffle_that_repeats(folder):
+    with accelerated():
+        found = computed(lambda: built("df.sort_values('k')", folder))
+    assert_same(found, computed(lambda: built("df.sort_values('k')", folder)))
+
+
+@pytest.mark.parametrize("form", ["df", "df.persist()", "df.repartition(npartitions=2)", "df.shuffle('k')",
+                                  "df[df.k >= df.k.min()]", "df.repartition(npartitions=1)"])
+def test_a_value_that_the_engine_cannot_hold(tmp_path, form):
+    for i, day in enumerate(["2020-01-01", "2021-01-01", "9999-12-31"]):
+        pd.DataFrame({"k": i, "until": np.array([day], "M8[us]")}).to_parquet(tmp_path / f"{i}.parquet", write_statistics=False)
+    with accelerated():
+        years = eval(form, {"df": dd.read_parquet(tmp_path)}).map_partitions(lambda part: part.until.dt.year).compute()
+    assert sorted(years) == [2020, 2021, 9999]
+
+
+@pytest.mark.parametrize("kinds", [["card", "other", "card", "other"], ["card", "card", "card", None]])
+def test_a_function_gets_the_dtypes_of_dask_after_a_mapping_with_gaps(tmp_path, kinds):
+    rows = dd.from_pandas(pd.DataFrame({"kind": kinds}), npartitions=2)
+    rows.to_parquet(tmp_path)
+    for df in rows, dd.read_parquet(tmp_path), rows.repartition(npartitions=1):
+        dtypes = df.kind.map({"card": 15}, meta=("kind", "f8")).dropna().map_partitions(lambda part: str(part.dtype))
+        with accelerated():
+            found = dtypes.compute()
+        assert_same(found, dtypes.compute())
+
+
+def test_divisions_that_cover_every_int32_compute_nothing_ahead():
+    calls, rows = [], pd.DataFrame({"k": np.int32([2, 0, 2, 0]), "v": range(4)})
+    df = cdask.dataframe.from_pandas(rows, npartitions=2).map_partitions(lambda part: calls.append(1) or part, meta=rows[:0])
+    calls.clear()
+    made = df.set_index("k", divisions=[-2**31, 1, 2, 2**31 - 1])
+    assert not calls
+    assert [part.v.compute().tolist() for part in made.partitions] == [[1, 3], [], [0, 2]]
