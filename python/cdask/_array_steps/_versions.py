@@ -16,6 +16,10 @@ def is_between(version: str, oldest: str, newest: str) -> bool:
     return release_of(oldest) <= release_of(version) <= release_of(newest)
 
 
+def tries_untested_dask() -> bool:
+    return str(config.get("untested_dask", False)).lower() in ("true", "1")
+
+
 def is_known(package: str) -> bool:
     """False, too, if it is not imported."""
     return is_between(getattr(sys.modules.get(package), "__version__", ""), *KNOWN[package])
@@ -23,4 +27,4 @@ def is_known(package: str) -> bool:
 
 def has_array_steps() -> bool:
     is_wanted = str(config.get("array.kernels", True)).lower() not in ("false", "0")
-    return bool(is_wanted and sys.modules.get("dask.array") and is_known("dask") and is_known("numpy"))
+    return bool(is_wanted and sys.modules.get("dask.array") and (is_known("dask") or tries_untested_dask()) and is_known("numpy"))

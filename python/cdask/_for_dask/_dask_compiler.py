@@ -66,8 +66,8 @@ class Listing:
 class Compiler:
     """For the tasks of one graph."""
 
-    def __init__(self) -> None:
-        self.make_program = program_maker()
+    def __init__(self, make_program: Callable[[int, Sequence[Step], int], Program] | None = None) -> None:
+        self.make_program = make_program or program_maker()
         self.listings: dict[Any, Listing] = {}  # they keep the functions alive, whose ids are in the keys
         self.subgraphs: dict[Any, tuple[tuple[Listing, list[Any]], Any]] = {}  # the tasks of a blockwise layer have the same
         self.versions: set[str] = set()  # that the constants of the last task carry

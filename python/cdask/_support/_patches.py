@@ -83,7 +83,7 @@ VARIABLE_CLIENT = Internal("distributed.variable", "get_client", "", LOCK_CLIENT
 QUEUE_CLIENT = Internal("distributed.queues", "get_client", "", LOCK_CLIENT.guarantee)
 MULTI_LOCK_WORKER = Internal("distributed.multi_lock", "get_worker", "", LOCK_CLIENT.guarantee)
 
-# cdask.accelerate.install() wraps these, and PERSIST.
+# cdask.accelerate.install() wraps these, PERSIST and SUBMIT_GRAPH.
 COMPUTE = Internal("dask.base", "compute", "args, traverse, optimize_graph, scheduler", "compute() is accelerated")
 PERSIST_FRAME = Internal("dask.dataframe.dask_expr._collection", "FrameBase.persist", "self", "persist() is accelerated")
 CLIENT_COMPUTE = Internal("distributed.client", "Client.compute", "self, collections", "client.compute() is accelerated")
@@ -92,6 +92,8 @@ TO_CSV = Internal("dask.dataframe.io.csv", "to_csv", "df, filename", "to_csv() i
 TO_JSON = Internal("dask.dataframe.io.json", "to_json", "df, url_path", "to_json() is accelerated")
 TO_HDF = Internal("dask.dataframe.io.hdf", "to_hdf", "df, path, key", "to_hdf() is accelerated")
 TO_ORC = Internal("dask.dataframe.io.orc.core", "to_orc", "df, path", "to_orc() is accelerated")
+
+RUN_TASK = Internal("dask._task_spec", "Task.__call__", "self", "the report of cdask.accelerate has the time of each obstacle")
 
 GATHER = Internal(
     "Scheduler", "handlers.gather", "keys, ...",

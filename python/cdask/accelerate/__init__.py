@@ -7,8 +7,10 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._support._after_import import after_import
 from . import _hooks
 from ._report import Report
+from ._versions import name_old_dask
 
 __all__ = ["install", "uninstall"]
 
@@ -21,12 +23,14 @@ def install(*, report: bool = False, compare: bool = False) -> None:
     Parameters
     ----------
     report : bool
-        Whether each computation is described on standard error: its line, its time, what ran natively, and why the rest did not.
+        Whether each computation is described on standard error: its line, the time of each part, what ran natively, and every
+        obstacle, the most expensive first.
     compare : bool
-        Whether Dask computes each result too. The report then has both times and any difference. Your functions run twice,
-        but files are written once.
+        Whether Dask computes each dataframe, array and bag too. The report then has both times and any difference. Your
+        functions run twice, but files are written once.
     """
     _hooks.install(Report(report or compare, compare))
+    after_import("dask", name_old_dask)
 
 
 def uninstall() -> None:

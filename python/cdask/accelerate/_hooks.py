@@ -13,7 +13,7 @@ from typing import Any
 from .._support import _forked, _patches
 from .._support._after_import import after_import, if_dask_is_supported
 from ._declined import need, reason_of
-from ._report import Entry, Report
+from ._report import Entry, Report, say
 
 _report: Report | None = None  # None: it is not installed
 _wrapped: dict[_patches.Internal, Any] = {}
@@ -55,38 +55,44 @@ def plan_of(entry: Entry, collections: Sequence[Any], options: dict[str, Any]) -
 
 def run_others(entry: Entry, original: Any, collections: Sequence[Any], options: dict[str, Any]) -> Any:
     """Computes or persists arrays, bags and delayed calls. Their functions may compute dataframes."""
-    with attempt(entry):
-        from ._schedulers import own_scheduler
-        options = {**options, "scheduler": own_scheduler(collections, options)}
-        entry.uses_own_scheduler = True
-    with contextlib.nullcontext() if entry.verb == "compute" else paused():
-        return original(*collections, **{**options, "traverse": False})
+    from ._graphs import accelerating
+    with accelerating(entry, collections, options) as chosen, contextlib.nullcontext() if entry.verb == "compute" else paused():
+        return original(*collections, **{**chosen, "traverse": False})
 
 
-def compare(report: Report, results: Sequence[Any], by_dask: Callable[[], Any]) -> None:
-    from ._compare import verdict
+def compare(results: Sequence[Any], by_dask: Callable[[], Any]) -> None:
+    from ._compare import verdicts
     start = time.perf_counter()
     try:
         with paused():
             expected = by_dask()
     except Exception as problem:
-        report.say(f"  compared: A DIFFERENT RESULT: Dask raises {problem!r}")
+        say(f"  compared: A DIFFERENT RESULT: Dask raises {problem!r}")
         return
-    seconds = time.perf_counter() - start
-    report.say(f"  compared: Dask takes {seconds:.3f} s, and gives {'; '.join(dict.fromkeys(map(verdict, results, expected)))}")
+    say(f"  compared: Dask takes {time.perf_counter() - start:.3f} s, and gives {verdicts(results, expected)}")
+
+
+def compute_others(report: Report, original: Any, collections: Sequence[Any], options: dict[str, Any]) -> Any:
+    with report.entry("compute") as entry:
+        results = run_others(entry, original, collections, options)
+    if report.compares:
+        from ._compare import may_run_twice
+        if all(map(may_run_twice, collections)):
+            compare(results, lambda: original(*collections, **options))
+    return results
 
 
 def compute(report: Report, original: Any, *args: Any, **options: Any) -> Any:
     collections, repack = sys.modules["dask.base"].unpack_collections(*args, traverse=options.get("traverse", True))
     if not collections:
         return args
+    if not any(map(is_frame, collections)):
+        return repack(compute_others(report, original, collections, options))
     with report.entry("compute") as entry:
-        if not any(map(is_frame, collections)):
-            return repack(run_others(entry, original, collections, options))
         plan = plan_of(entry, collections, options)
         results = original(*(plan.results() if plan else collections), **{**options, "traverse": False})
     if report.compares and entry.native and not plan.writes:
-        compare(report, results, lambda: original(*collections, **options))
+        compare(results, lambda: original(*collections, **options))
     return repack(results)
 
 
@@ -122,7 +128,9 @@ def on_client(report: Report, original: Any, client: Any, collections: Any, *arg
     is_list = isinstance(collections, (list, tuple))
     frames = list(collections) if is_list else [collections]
     if not any(map(is_frame, frames)):
-        return original(client, collections, *args, **options)
+        from ._graphs import accelerating
+        with report.entry(f"client.{original.__name__}") as entry, accelerating(entry, frames, {"scheduler": client}):
+            return original(client, collections, *args, **options)
     if original.__name__ == "persist":
         made = persisted(report, frames, {"scheduler": client}, lambda *some: original(client, list(some), *args, **options))
     else:
@@ -130,6 +138,12 @@ def on_client(report: Report, original: Any, client: Any, collections: Any, *arg
             plan = plan_of(entry, frames, {"scheduler": client, "sync": False})
             made = original(client, plan.results() if plan else frames, *args, **options)
     return made if is_list else made[0]
+
+
+def submit(report: Report, original: Any, client: Any, expr: Any, *args: Any, **options: Any) -> Any:
+    """Every graph of a client passes here, also those of computations that have paused the other hooks."""
+    from ._graphs import for_cluster
+    return original(client, for_cluster(client, expr), *args, **options)
 
 
 def write(report: Report, original: Any, df: Any, *args: Any, **kwargs: Any) -> Any:
@@ -154,11 +168,11 @@ HOOKS: dict[str, dict[_patches.Internal, Callable[..., Any]]] = {
     "dask": {_patches.COMPUTE: compute, _patches.PERSIST: persist},
     "dask.dataframe": {_patches.PERSIST_FRAME: persist_frame, _patches.TO_CSV: write, _patches.TO_JSON: write,
                        _patches.TO_HDF: write, _patches.TO_ORC: write},
-    "distributed": {_patches.CLIENT_COMPUTE: on_client, _patches.CLIENT_PERSIST: on_client}}
+    "distributed": {_patches.CLIENT_COMPUTE: on_client, _patches.CLIENT_PERSIST: on_client, _patches.SUBMIT_GRAPH: submit}}
 
 
 def call(hook: Callable[..., Any], original: Any, /, *args: Any, **kwargs: Any) -> Any:
-    if (report := _report) is None or _is_paused.get() or _forked.is_forked():
+    if (report := _report) is None or _is_paused.get() and hook is not submit or _forked.is_forked():
         return original(*args, **kwargs)
     return hook(report, original, *args, **kwargs)
 

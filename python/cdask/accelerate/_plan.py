@@ -24,7 +24,8 @@ from . import _rules
 from ._declined import reason_of
 from ._dtypes import finished
 from ._nodes import Aggregated, from_tasks
-from ._report import Entry
+from ._obstacles import Lowering, note_obstacles
+from ._report import NATIVE, Entry
 from ._schedulers import Place
 from ._translator import Doubt, Index, Native, Order, Translator, class_of, inputs_first, single
 
@@ -112,6 +113,7 @@ class Plan:
         if not leaves:
             return None
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
+        self.entry.end_planning(self.place.client)
         if not self.place.needs_graph:
             return [self.values[root._name] for root in roots]
         return [self.collection(self.tasks, root, (None, None), [(self.names[root._name], 0)]) for root in roots]
@@ -119,7 +121,7 @@ class Plan:
     def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
         hidden = roots if self.has_failed else with_hidden_aggregations(roots, logical)
-        roots = _ExprSequence(*hidden).lower_completely().simplify().operands
+        roots = (lowering := Lowering(roots, hidden)).roots
         partial = partly_needed(roots)
 
         def choose(translator: Translator) -> Leaves:
@@ -135,9 +137,10 @@ class Plan:
         natives = {node._name: native for node, native in leaves}
         self.native_roots = [natives.get(root._name) for root in roots]
         self.entry.is_whole, self.entry.native = all(self.native_roots), _rules.steps_of([node for node, _ in leaves])
-        if not self.entry.is_whole and not self.has_failed:
-            self.entry.reasons += _rules.reasons_of(logical) or [
-                "only Dask's tasks give its partitions, index or categories" if leaves else _rules.NO_GAIN]
+        if self.entry.is_shown and not self.entry.is_whole and not self.has_failed:
+            note_obstacles(self.entry, lowering, logical, self.translator, natives)
+        self.entry.charge(NATIVE, self.tasks)
+        self.entry.end_planning(self.place.client)
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
         tasks = dict(self.tasks)
@@ -156,8 +159,9 @@ class Plan:
             doubts = {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.confirmed}
             wanted = {node._name: native for node, native in leaves if is_wanted_now(node)}
             try:
-                found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
-                                **self.place.options) if doubts or wanted else ()
+                with self.entry.timed(NATIVE):
+                    found = compute(*(mask.any() for mask in doubts.values()), *(one.lazy for one in wanted.values()),
+                                    **self.place.options) if doubts or wanted else ()
                 if not any(answers := list(map(np.any, found[:len(doubts)]))):
                     self.plan_tasks([(node, native) for node, native in leaves if node._name not in wanted])
                     self.values = {name: finished(value, native.meta, False)

@@ -4,7 +4,6 @@ from __future__ import annotations
 import dataclasses
 import enum
 import uuid
-import warnings
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
@@ -12,6 +11,7 @@ import pandas as pd
 
 from .. import _abi
 from .._for_dask._dask_api import Expr
+from .._support._warnings import warnings_ignored
 from ..dataframe._calls._same_rows import have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from ._declined import Declined, need, reason_of
@@ -149,8 +149,7 @@ class Translator:
         for node in self.nodes:
             for one in node.dependencies():
                 self.consumers.setdefault(one._name, []).append(node)
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")  # Dask has given its own
+        with warnings_ignored():  # Dask has given its own
             for node in self.nodes:
                 try:
                     self.natives[node._name] = self.translate(node)

@@ -6,12 +6,12 @@ from typing import Any
 
 from .._declined import need
 from .._nodes import Aggregated
-from .._translator import RULES, Translator, class_of, inputs_first, name_of
+from .._translator import RULES, class_of, inputs_first, name_of
 from . import _accessors, _aggregates, _casts, _columns, _functions, _joins, _operators, _parquet, _rows, _windows  # noqa: F401
 from ._in_memory import note_persisted
 from ._text_files import is_opaque
 
-__all__ = ["NO_GAIN", "check_sources", "may_skip_optimizer", "note_persisted", "reasons_of", "steps_of"]
+__all__ = ["ARGUMENTS", "NO_GAIN", "check_sources", "may_skip_optimizer", "note_persisted", "steps_of"]
 
 ARGUMENTS = ("_expr._DelayedExpr", "_expr.DelayedsExpr")  # which the rules of their consumers look into
 NO_GAIN = "the rows are in memory, and native steps would not be faster"
@@ -46,15 +46,3 @@ def steps_of(roots: Sequence[Any]) -> list[str]:
         elif class_of(node) not in UNLISTED:
             names.append(name_of(node))
     return names
-
-
-def reasons_of(translator: Translator) -> list[str]:
-    """Of the first steps that are not native. All after them are Dask's anyway."""
-    def is_translated_by_consumers(node: Any) -> bool:
-        consumers = translator.consumers[node._name]
-        return class_of(node) in ARGUMENTS or all(one is not None and one._name in translator.natives for one in consumers)
-
-    failed = {node._name: node
-              for node in translator.nodes if node._name in translator.reasons and not is_translated_by_consumers(node)}
-    return [f"{name_of(node)}: {translator.reasons[name] or 'it has a delayed argument'}" for name, node in failed.items()
-            if not any(one._name in failed for one in node.dependencies())]

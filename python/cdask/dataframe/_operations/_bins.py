@@ -6,8 +6,6 @@ Which bin a time is in depends on the first and the last time only. So these are
 from __future__ import annotations
 
 import datetime
-import threading
-import warnings
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -16,7 +14,7 @@ import pandas as pd
 from pandas.tseries import offsets
 from pandas.tseries.frequencies import to_offset
 
-from ..._support import _forked
+from ..._support._warnings import warnings_ignored
 from ..._support._pandas_versions import resample_rule
 from .._functions._rowwise import rowwise
 
@@ -140,13 +138,9 @@ def rule_of(rule: Any) -> str:
     return getattr(offset_of(rule), "freqstr", None) or str(rule)
 
 
-_parsing = _forked.guarded(threading.Lock())  # two threads in catch_warnings() would leave each other's filters in place
-
-
 def offset_of(rule: Any) -> Any:
     """The rule as pandas' object; None: pandas does not know it, as older spellings."""
-    with _parsing, warnings.catch_warnings():
-        warnings.simplefilter("ignore")  # "d" is going to be "D"
+    with warnings_ignored():  # "d" is going to be "D"
         try:
             return to_offset(rule)
         except (TypeError, ValueError):
