@@ -47,6 +47,7 @@ def test_with_options_of_the_scheduler():
         assert is_fast(means.compute(pool=pool)) and pool._threads
         assert is_fast(dask.delayed(list)(means).compute(scheduler=dask.get, unknown=1))
         assert is_fast(means.to_delayed(optimize_graph=False)[0].compute(unknown=1))
+        assert is_fast(means.to_delayed()[0].compute(unknown=1))
         assert is_fast(means.compute(scheduler=dask.multiprocessing.get, num_workers=1))
 
 

@@ -100,7 +100,7 @@ class Box:
 
 
 @pytest.mark.parametrize("wrap", [
-    lambda x: x, lambda x: np.array([[x]]), lambda x: pd.DataFrame({"a": [x]}), lambda x: pd.Series([1], index=np.array([x])),
+    lambda x: x, lambda x: np.array([[x]]), lambda x: pd.DataFrame({"a": [x]}), lambda x: pd.Index(np.array([x])),
     lambda x: pd.Series(pd.array(np.array([x, x]))).shift(), lambda x: [{"a": (x, float("nan"))}], Box,
     lambda x: np.ma.array([x, x], mask=[0, 1]), lambda x: np.rec.fromarrays([[x]])])
 def test_the_tolerance_fits_the_dtype(wrap):

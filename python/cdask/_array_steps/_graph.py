@@ -1,6 +1,7 @@
 """Puts the fast steps for arrays into a graph that Dask's own schedulers run."""
 from __future__ import annotations
 
+import inspect
 from collections.abc import Mapping
 from typing import Any
 
@@ -27,6 +28,10 @@ class FastSteps:
         return self.program(self.constants, *inputs)
 
 
+def may_gain(task: Any) -> bool:
+    return type(task) is Task and (task.func is EXECUTE_SUBGRAPH or has_rule(task.func) or any(map(may_gain, task.args)))
+
+
 def with_fast_steps(graph: Any) -> dict[Any, Any]:
     """The tasks of an expression or a mapping. All keys keep their values, and a call of an unknown function stays as it is."""
     with collector_paused():
@@ -36,7 +41,7 @@ def with_fast_steps(graph: Any) -> dict[Any, Any]:
             rewrite_selections(tasks)
         compiler = Compiler(Templates().program)
         for key, task in tasks.items():
-            if type(task) is Task and (task.func is EXECUTE_SUBGRAPH or has_rule(task.func)):
+            if may_gain(task) and not inspect.iscoroutinefunction(task.func):
                 keys = list(ordered(task.dependencies))
                 tasks[key] = Task(key, FastSteps(*compiler.compile(task, keys)), *map(TaskRef, keys),
                                   _data_producer=task.data_producer)

@@ -25,12 +25,17 @@ LOCAL_POOLS = concurrent.futures.ThreadPoolExecutor, concurrent.futures.ProcessP
 _client: contextvars.ContextVar[Any] = contextvars.ContextVar("client", default=None)  # whose next graph gets the fast steps
 
 
+def is_of_array(layer: Any) -> bool:
+    """The argument of a delayed call is one layer, in which a task joins the chunks."""
+    return ("chunk_type" in (layer.collection_annotations or ())
+            or layer.is_materialized() and any(type(key) is str and "finalize" in key for key in layer))
+
+
 def may_have_arrays(collection: Any) -> bool:
-    """Delayed calls and bags may be made of arrays, as by to_zarr(compute=False). An argument's layers are merged into one."""
-    if not type(collection).__module__.startswith(("dask.bag.", "dask.delayed")):
+    """Delayed calls and bags may be made of arrays, as by to_zarr(compute=False). The workers of others need not import cdask."""
+    if not type(collection).__module__.startswith(("dask.bag.", "dask.delayed")) or not hasattr(collection.dask, "layers"):
         return True
-    return any(str(name).startswith("finalize") or "chunk_type" in (layer.collection_annotations or ())
-               for name, layer in getattr(collection.dask, "layers", {}).items())
+    return any(map(is_of_array, collection.dask.layers.values()))
 
 
 def check_array_steps(collections: Sequence[Any]) -> None:
