@@ -20,7 +20,8 @@ from ._declined import Declined, reason_of
 from ._guarded import file_source_of
 from ._leaves import Handover, Leaves
 from ._nodes import Aggregated, from_tasks
-from ._report import Entry
+from ._obstacles import Lowering, note_obstacles
+from ._report import NATIVE, Entry
 from ._schedulers import Place
 from ._translator import Doubt, Index, Native, Order, Translator, class_of, inputs_first, single
 from ._writing import encoded_input, with_parquet_encoder
@@ -132,6 +133,7 @@ class Plan:
         if not self.settle(roots, is_optimized, choose, hand_over):
             return None
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
+        self.entry.end_planning(self.place.client)
         if by_dask is not None:
             return [self.handover.values[root._name] for root in roots]
         return [self.collection(self.handover.tasks, root, (None, None), [(names[root._name], 0)]) for root in roots]
@@ -139,7 +141,7 @@ class Plan:
     def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
         hidden = roots if self.has_failed else with_hidden_aggregations(roots, logical)
-        roots = _ExprSequence(*hidden).lower_completely().simplify().operands
+        roots = (lowering := Lowering(roots, hidden)).roots
         partial = partly_needed(roots)
 
         def choose(translator: Translator) -> Leaves:
@@ -158,9 +160,10 @@ class Plan:
         self.native_roots = [natives.get(root._name) for root in roots]
         self.entry.is_whole = all(encoded_input(root)._name in natives for root in roots)
         self.entry.native[:0] = _rules.steps_of([node for node, _ in leaves])
-        if not self.entry.is_whole and not self.has_failed:
-            self.entry.reasons += _rules.reasons_of(logical) or [
-                "only Dask's tasks give its partitions, index or categories" if leaves else _rules.NO_GAIN]
+        if self.entry.is_shown and not self.entry.is_whole and not self.has_failed:
+            note_obstacles(self.entry, lowering, logical, self.translator, natives)
+        self.entry.charge(NATIVE, [*self.handover.tasks, *(root.frame._name for root in roots if encoded_input(root) is not root)])
+        self.entry.end_planning(self.place.client)
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
         tasks = dict(self.handover.tasks)
@@ -177,7 +180,8 @@ class Plan:
             if not (leaves := choose(self.translator)):
                 break
             try:
-                hand_over(leaves)
+                with self.entry.timed(NATIVE):
+                    hand_over(leaves)
             except Exception as problem:
                 self.give_up(problem)
             else:
