@@ -91,6 +91,11 @@ def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any]) -> G
               and isinstance(mask, (FrameBase, SeriesBase)) and mask.npartitions == bounds[-1]}
     if (graphs := native_graphs([*lazies, *map(true_rows, doubts.values())], bounds)) is None:
         return guarded(leaves, {}) if doubts else None
+    graph, keys = graphs[0]
+    own = culled(graph, [key for some in keys[:len(nodes)] for key in some]).keys()
+    shared = [doubt for doubt, some in zip(doubts, keys[len(nodes):], strict=True) if not own.isdisjoint(culled(graph, some))]
+    if len(shared) < len(doubts):  # another scan of the file may divide it elsewhere
+        return guarded(leaves, {doubt: doubts[doubt] for doubt in shared})
     shapes = _pickling.pickled([(_pickling.pickled(Schema(one.lazy, has_divisions=False)), *one.shape) for one in natives])
     dasks = convert_legacy_graph({key: task for node in inputs_first(nodes) for key, task in node._layer().items()})
     name = nodes[0]._name if len(nodes) == 1 else f"native-{tokenize([node._name for node in nodes])}"

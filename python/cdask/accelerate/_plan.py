@@ -17,6 +17,7 @@ from .._for_dask._dask_api import Expr, FinalizeCompute, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled
 from . import _rules
 from ._declined import Declined, reason_of
+from ._dtypes import Levels
 from ._guarded import file_source_of
 from ._leaves import Handover, Leaves
 from ._nodes import Aggregated, from_tasks
@@ -29,7 +30,7 @@ from ._writing import encoded_input, with_parquet_encoder
 
 def has_dasks_partitions(native: Native | None) -> bool:
     return bool(native and native.bounds and native.index is not Index.OTHER and native.order is not Order.OTHER
-                and (native.is_single or not native.has_mixed_dtypes))
+                and native.levels is not Levels.OTHER and (native.is_single or not native.has_mixed_dtypes))
 
 
 def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> list[Any]:
