@@ -18,6 +18,7 @@ from typing import Any
 from contenders import RESULTS, ROOT, medians
 from rows import cluster, functions, kernels, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles, tpcds
 from rows.network import HEADS, job_rows, target_rows
+from rows.pipelines import HEADS as PIPELINE_HEADS, ratio_rows
 from rows.simulated import JOB_FIGURES
 from tables import markdown_table
 
@@ -84,6 +85,11 @@ def means(results: Results) -> str:
             for suite, title in suites.items() for peer in ENGINES[1:]]
     rows.append(row(suites["tpch_types"], "cdask on floats", results["tpch_types / floats"], []))
     return markdown_table(["queries", "ratio", "time", "time, worst query", "peak memory"], rows)
+
+
+@table
+def pipelines(results: Results) -> str:
+    return markdown_table(PIPELINE_HEADS, ratio_rows(results["pipelines"]))
 
 
 @table

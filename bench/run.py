@@ -18,8 +18,8 @@ from pathlib import Path
 import contenders
 from contenders import PROGRAMS, RESULTS, ROOT, note
 from rows import (analysis, arrays, cluster, core, dask_collections, everyday, files, frames, functions, growth, kernels, lakehouse,
-                  metg, nested, network, page, parallelism, parquet, python_face, python_tasks, queries, questions, remote, shuffles,
-                  simulated, sorting, tasks, tpcds)
+                  metg, nested, network, page, parallelism, parquet, pipelines, python_face, python_tasks, queries, questions,
+                  remote, shuffles, simulated, sorting, tasks, tpcds)
 
 # What measures which row: returns what it has found, and whether the contenders agree.
 ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persisted": frames.measure_persisted,
@@ -32,7 +32,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "tpch": queries.measure_tpch, "tpch_types": queries.measure_tpch_types,
         "tpch_categories": queries.measure_tpch_categories, "accelerate": queries.measure_tpch_accelerated,
         "tpcds": tpcds.measure_tpcds, "page_views": queries.measure_page_views, "remote": remote.measure_remote,
-        "parallelism": parallelism.measure_parallelism,
+        "parallelism": parallelism.measure_parallelism, "pipelines": pipelines.measure_pipelines,
         "tasks": tasks.measure_tasks, "processes": tasks.measure_processes, "python": python_face.measure_python,
         "python_tasks": python_tasks.measure_python_tasks,
         "cluster": cluster.measure_cluster, "page": page.measure_page, "programs": cluster.measure_programs,
@@ -45,11 +45,12 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
 # The rows of docs/performance.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
                 "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism,"
-                "tpcds,accelerate,network,arrays")
+                "tpcds,accelerate,pipelines,network,arrays")
 # Without --rounds. The mean over the queries of a suite evens out the noise of a single round.
 ROUNDS, CONTENDER_SECONDS_MAX = 7, 8
 ROUNDS_OF_SUITES = {"tpch": 3, "tpch_types": 1, "page_views": 1, "lakehouse": 5, "small_workers": 1, "local_cluster": 1,
-                    "python_tasks": 3, "array_memory": 1, "parallelism": 1, "tpch_categories": 1, "accelerate": 1, "arrays": 1}
+                    "python_tasks": 3, "array_memory": 1, "parallelism": 1, "tpch_categories": 1, "accelerate": 1, "arrays": 1,
+                    "pipelines": 1}
 
 
 def machine():

@@ -12,7 +12,7 @@ import pytest
 dd = pytest.importorskip("dask.dataframe")
 
 import dask  # noqa: E402
-from accelerated import SOURCES, accelerated, assert_same, computed, orders, write_sources  # noqa: E402
+from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, orders, write_sources  # noqa: E402
 from test_guest import run  # noqa: E402
 
 from cdask import accelerate  # noqa: E402
@@ -86,7 +86,8 @@ def test_the_data_decide_the_dtype_after_a_left_join(folder, keys, dtype):
 def test_gaps_in_a_source_and_after_a_join(folder):
     def program():
         return SOURCES["one parquet"](folder)[["id"]].merge(SOURCES["gaps"](folder)[["id", "n", "k"]], on="id", how="left")
-    check(program, NATIVE, is_ordered=False)
+    check(program, PARTLY)
+    check(lambda: program().sum(), NATIVE)
 
 
 def test_a_lambda_is_translated_and_reads_its_variables_late(folder):
@@ -228,20 +229,21 @@ WRITES = {"csv": (lambda df, to: df.to_csv(to / "*.csv"), NATIVE),
           "one csv": (lambda df, to: df.to_csv(to / "a.csv.gz", single_file=True), NATIVE),
           "csv by pandas": (lambda df, to: df.to_csv(to / "*.csv", float_format="%.1f"), PARTLY),
           "json": (lambda df, to: df.to_json(to / "*.json", date_format="iso"), PARTLY),
-          "parquet": (lambda df, to: df.to_parquet(to), PARTLY),
-          "folders": (lambda df, to: df.to_parquet(to, partition_on="k", write_index=False), PARTLY)}
+          "parquet": (lambda df, to: df.to_parquet(to), NATIVE),
+          "folders": (lambda df, to: df.to_parquet(to, partition_on="k", write_index=False), NATIVE)}
 
 
 @pytest.mark.parametrize("name", WRITES)
-def test_files_have_the_same_names_and_bytes(folder, tmp_path, name):
+def test_files_have_the_same_names_and_contents(folder, tmp_path, name):
     def written(target):
         df = SOURCES["csv"](folder)
         returned = WRITES[name][0](df[df.n > 0].assign(third=lambda rows: rows.y / 3), target)
-        return str(returned).replace(str(target), ""), {one.relative_to(target): one.read_bytes() for one in target.rglob("*.*")}
+        return str(returned).replace(str(target), "")
 
     with accelerated() as entries:
         found = written(tmp_path / "ours")
-    assert found[1] and found == written(tmp_path / "dasks")
+    assert list((tmp_path / "ours").rglob("*.*")) and found == written(tmp_path / "dasks")
+    assert_same_files(tmp_path / "ours", tmp_path / "dasks")
     assert [entry.route for entry in entries] == [WRITES[name][1]]
 
 
@@ -278,20 +280,22 @@ def test_an_untested_version_and_a_foreign_scheduler_are_left_alone(folder, monk
     assert "untested" in check(lambda: SOURCES["parquet"](folder).y.sum(), DASK).reasons[0]
 
 
-def test_on_a_cluster_of_dask(folder):
+def test_on_a_cluster_of_dask(folder, monkeypatch):
     distributed = pytest.importorskip("distributed")
     df = SOURCES["csv"](folder)
     means, parts = df.groupby("k", sort=True).y.mean(), df[df.y > df.y.mean()].map_partitions(seen)
     expected = dask.compute(means, parts, df.shuffle("k").n.sum())
     with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None, host="127.0.0.1") as client:
         with accelerated() as entries:
-            kept = client.persist(df)
+            distributed.wait(kept := client.persist(df))
             assert isinstance(distributed.futures_of(kept)[0].result(), pd.DataFrame)
             for found in means.compute(), client.compute(means).result(), kept.groupby("k", sort=True).y.mean().compute():
                 assert_same(found, expected[0])
             assert_same(parts.compute(), expected[1])
             assert_same(df.shuffle("k").map_partitions(lambda part: part).n.sum().compute(), expected[2])
-            assert [entry.route for entry in entries] == [NATIVE] * 4 + [PARTLY] * 2, str(entries)
+            monkeypatch.setattr("cdask.accelerate._rules._in_memory.CLUSTER_NBYTES_MIN", 0)
+            assert_same(kept.groupby("k", sort=True).y.mean().compute(), expected[0])
+            assert [entry.route for entry in entries] == [NATIVE] * 3 + [DASK, PARTLY, PARTLY, NATIVE], str(entries)
 
             client.run(exec, "import sys; sys.modules['cdask'] = None")
             _schedulers._builds.clear()
@@ -336,13 +340,13 @@ def test_the_command_reports_and_compares(folder, tmp_path, start):
 df = dd.read_parquet({str(folder / "parquet")!r})
 print(__name__, sys.argv[1:], df.n.max().compute())
 df.to_parquet("out", append=True)
-df.to_csv("out.csv", single_file=True, mode="a", header=False)
+df.to_csv("out.csv", single_file=True, mode="a", header=False, quoting=1)
 sys.exit(3)
 """)
     done = subprocess.run([sys.executable, "-m", "cdask.accelerate", "--compare", *start, "--report", "-m"], cwd=tmp_path,
                           capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (3, "__main__ ['--report', '-m'] 8\n"), done.stderr
-    for words in "run twice", "job.py:3: compute", "gives the same result", "job.py:5: to_csv", "to_csv: the option mode":
+    for words in "run twice", "job.py:3: compute", "gives the same result", "job.py:5: to_csv", "to_csv: the option quoting":
         assert words in done.stderr
     assert done.stderr.count("compared") == 1
     assert len((tmp_path / "out.csv").read_text().splitlines()) == len(pd.read_parquet(tmp_path / "out")) == len(orders())

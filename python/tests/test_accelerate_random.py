@@ -1,4 +1,5 @@
 """Random programs give Dask's values, dtypes, index and partitions under cdask.accelerate."""
+import contextlib
 import os
 import random
 
@@ -8,7 +9,8 @@ import pytest
 
 dd = pytest.importorskip("dask.dataframe")
 
-from accelerated import SOURCES, accelerated, assert_same, computed, write_sources  # noqa: E402
+from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, write_sources  # noqa: E402
+from dask.callbacks import Callback  # noqa: E402
 
 NUMBERS = """
     df.n * df.k; df.y / df.n; df.n // df.k; df.n % 3; df.k ** 2; df.y ** 0.5; -df.n; df.x.abs(); df.x.round(1)
@@ -69,6 +71,19 @@ ORDERED_ENDS = """
 OPEN_ENDS = """
     STRING.unique(); NUMBER.unique(); df.merge(df[["id", "y"]], on="id"); df.merge(zones, on="k", how="outer")
     zones.merge(df[MASK], on="k", how="left"); df.merge(zones, left_on="n", right_on="size", how="right")"""
+SHUFFLES = """
+    df; df.merge(df[MASK][["id", "y"]], on="id", suffixes=("", "2")); df.merge(zones, on="k", how="outer")
+    df.merge(df[MASK][["id", "k", "flag"]], on="id", how="left", suffixes=("", "2")); zones.merge(df, on="k", how="left")
+    df[["s", "k", "y"]].merge(df[MASK], on=["s", "k"], how="right", suffixes=("2", "")); df.sort_values("x")
+    df.sort_values(["s", "n"], ascending=[False, True]); df.sort_values("city", ascending=False); df.set_index("y")
+    df.set_index("city"); df.set_index("t", npartitions=2); df.drop_duplicates(["s", "n"]); df.shuffle("s")
+    df.drop_duplicates("x", ignore_index=True); df.drop_duplicates("n", keep="last", split_out=2)"""
+OUTPUTS = """
+    [df.to_parquet(out)]; [df.to_parquet(out, write_index=False, write_metadata_file=True)]
+    [df.to_parquet(out, partition_on="k")]; [df.to_parquet(out, partition_on=["flag", "s"], compute=False)]
+    [len(df.to_csv(out))]; [len(df.to_csv(out / "all.csv", single_file=True, index=False, na_rep="-"))]
+    [len(df.map_partitions(lambda part: part[::2]).to_csv(out, sep="|"))]
+    [df[["id", "x"]].compute(), df.n.map_partitions(lambda part: part).compute()]; [df.id, df[["s", "k"]].persist()]"""
 
 
 def drawn(generator, forms):
@@ -114,3 +129,42 @@ def test_random_programs(tmp_path, part):
     folder = write_sources(tmp_path)
     routes = [entries[-1].route for seed in range(30 * part, 30 * part + 30) if (entries := check(seed, folder))]
     assert routes.count("native") >= 8
+
+
+def check_pipeline(seed, folder):
+    """Like check(), for the files or the pair of results after a shuffle."""
+    generator = random.Random(seed)
+    source, has_callback = generator.choice(list(SOURCES)), generator.random() < 0.3
+    lines = [drawn(generator, forms) for forms, share in ((STEPS, 0.5), (SHUFFLES, 1), (STEPS, 0.3), (SHUFFLES, 0.2), (OUTPUTS, 1))
+             if generator.random() < share]
+    names = {"dd": dd, "np": np, "pd": pd, "df": SOURCES[source](folder), "zones": dd.read_parquet(folder / "zones.parquet")}
+
+    def build():
+        for line in lines[:-1]:
+            names["df"] = eval(line, names)
+
+    def results(out):
+        with Callback(pretask=lambda *_: None) if has_callback else contextlib.nullcontext():
+            return computed(lambda: eval(lines[-1], {**names, "out": out}))
+
+    try:
+        computed(build)  # once, since Dask seeds the divisions of a sort by the name of its input
+        expected = results(dasks := folder / f"dasks-{seed}")
+    except Exception:
+        return None
+    with accelerated() as entries:
+        try:
+            for found, wanted in zip(results(ours := folder / f"ours-{seed}"), expected, strict=True):
+                assert_same(found, wanted)
+            assert_same_files(ours, dasks)
+        except Exception as problem:
+            raise AssertionError(f"seed {seed}, {source}: {'; '.join(lines)}") from problem
+    return entries
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("part", range(int(os.environ.get("CDASK_DIFFERENTIAL_PARTS", 2))))
+def test_random_pipelines(tmp_path, part):
+    folder = write_sources(tmp_path)
+    entries = [entry for seed in range(12 * part, 12 * part + 12) for entry in check_pipeline(seed, folder) or ()]
+    assert any("TaskShuffle" in entry.native for entry in entries)
