@@ -4,7 +4,6 @@ from __future__ import annotations
 import dataclasses
 import enum
 import uuid
-import warnings
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
 
@@ -12,6 +11,7 @@ import pandas as pd
 
 from .. import _abi
 from .._for_dask._dask_api import Expr
+from .._support._warnings import warnings_ignored
 from ..dataframe._calls._same_rows import have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from ._declined import Declined, need, reason_of
@@ -73,6 +73,11 @@ class Native:
     def has_rows(self) -> bool:
         """Else it is a scalar, an index, or the reduction of a dataframe."""
         return isinstance(self.lazy, (FrameBase, SeriesBase)) and not isinstance(self.meta, (pd.Index, Categories))
+
+    @property
+    def shape(self) -> tuple[Any, ...]:
+        """The arguments by which _dtypes.finished() makes Dask's partition of a native one."""
+        return self.meta, self.index is Index.RENUMBERED, self.levels
 
     @property
     def ndim(self) -> int:
@@ -160,8 +165,7 @@ class Translator:
         for node in self.nodes:
             for one in node.dependencies():
                 self.consumers.setdefault(one._name, []).append(node)
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")  # Dask has given its own
+        with warnings_ignored():  # Dask has given its own
             for node in self.nodes:
                 try:
                     self.natives[node._name] = self.translate(node)
@@ -196,7 +200,7 @@ class Translator:
         if node._name not in self.natives:
             raise Declined
         found = self.used[node._name] = self.natives[node._name]
-        need(not found.is_final, "its input has unknown categories")
+        need(not found.is_final, "each partition of its input has categories or dtypes of its own")
         return found
 
     def rows(self, node: Any, kinds: str | None = None) -> Native:
