@@ -33,10 +33,12 @@ def program_of(form, folder, source="csv"):
 @pytest.mark.parametrize("form", forms("""
     len((named := df.assign(city=df.city.astype(str)))[named.city.str.startswith("O", na=False)])
     len(df[df.city.str.startswith("O") & df.k.isin([1, 2])])
-    df[df.x <= df.x.quantile(0.9)].groupby("city").y.sum(); df.n.quantile(0.25); df[df.id == 7].y.quantile(); df[df.k > 9].y.quantile()
+    df[df.x <= df.x.quantile(0.9)].groupby("city").y.sum(); df.n.quantile(0.25)
+    df[df.id == 7].y.quantile(); df[df.k > 9].y.quantile()
     df.y.clip(upper=df.y.quantile(0.8)); df.x.fillna(df.x.median_approximate()); df.repartition(npartitions=2).y.quantile(0.3)
     df[df.y > df.y.quantile(0.75) - 0.5 * (df.y.quantile(0.75) - df.y.quantile(0.25))]
-    df.day.map_partitions(pd.to_datetime, meta=("other", "M8[ns]")); dd.to_datetime(df.day, utc=True, cache=False, yearfirst=False)
+    df.day.map_partitions(pd.to_datetime, meta=("other", "M8[ns]"))
+    dd.to_datetime(df.day, utc=True, cache=False, yearfirst=False)
     df.t.diff(); df.t.shift(-1); df.t.astype("int64"); df.t.dt.date.astype(str); df.t.dt.tz_localize("UTC").dt.tz_localize(None)
     df.t.astype("M8[ns]"); df.t.dt.strftime("%Y-%m-%d").astype("M8[ns]"); df.n.astype(str).astype("int16")
     dd.to_datetime(df.id * 10**7, unit="s"); dd.to_datetime(df.day.where(df.id != 7, "02/30/2024"), errors="coerce")
@@ -44,10 +46,10 @@ def program_of(form, folder, source="csv"):
     df.replace({"city": {"Oslo": "Lima", "Lima": pd.NA}, "k": {1: 2}}); df.round(1); df.round({"x": 1}); df[["x", "n"]].clip(0, 3)
     df[["x", "n"]].sum(axis=1); df[["x", "n"]].max(axis=1); df[df.isna().any(axis=1)]; df.isna().sum(axis=1)
     df.s.str.extract("([0-9]+)", expand=False); df.s.str.extract("(?P<a>[a-z])(-)?")
-    df.set_index("t").n.resample("D").sum(); df.set_index("t")[["x", "n"]].resample("6h").mean(); df.set_index("t").n.resample("W").max()
+    df.set_index("t").n.resample("D").sum(); df.set_index("t")[["x", "n"]].resample("6h").mean()
     df.set_index("t").n.resample("12h").min(); df.set_index("t").s.resample("MS").count(); df.set_index("t").resample("ME").size()
     df.set_index("t").resample("W").agg({"x": "std", "n": ["sum", "max"]}); df.set_index("t").y.resample("W").median() * 2
-    df.set_index("t").k.resample("W").nunique()"""))
+    df.set_index("t").k.resample("W").nunique(); df.set_index("t").n.resample("W").max()"""))
 def test_a_step_is_native(folder, form):
     entry = compared(program_of(form, folder))[-1]
     assert entry.route == "native", entry
@@ -79,8 +81,9 @@ def test_both_passes_of_categorize_are_native(folder, columns):
 
 
 @pytest.mark.parametrize("has_nullable_strings", [True, False])
-@pytest.mark.parametrize("cells", ["1,2|3", "1.5,x|2e1", "1,x|NA,2", "1,2|2.0", "0.5|7", "x|1", "1,|2,", " 1 ,+2|-3", "1_0,0x1,True,1|nan,2",
-                                   "inf,1|2", "9007199254740993|1", "1.,.5,1e,-,1 2|1E2,1d2,٣, ,.5 "])
+@pytest.mark.parametrize("cells", ["1,2|3", "1.5,x|2e1", "1,x|NA,2", "1,2|2.0", "0.5|7", "x|1", "1,|2,", " 1 ,+2|-3",
+                                   "1_0,0x1,True,1|nan,2", "inf,1|2", "9007199254740993|1",
+                                   "1.,.5,1e,-,1 2|1E2,1d2,٣, ,.5 "])
 def test_to_numeric_has_the_dtype_of_each_partition(tmp_path, cells, has_nullable_strings):
     for i, part in enumerate(cells.split("|")):
         pd.DataFrame({"v": part.split(",")}).to_csv(tmp_path / f"{i}.csv")

@@ -50,7 +50,7 @@ def member(translator: Translator, node: Any) -> Native:
     if "args" in node._parameters:
         need(all(one is None or isinstance(one, (str, int, slice, tuple)) for one in (*node.args, *node.kwargs.values())),
              "an argument is no plain value")
-        need(name != "tz_localize" or [*node.args, *node.kwargs.values()] in ([None], ["UTC"]), "a time may not exist in that zone")
+        need(name != "tz_localize" or [*node.args, *node.kwargs.values()] in ([None], ["UTC"]), "its zone may skip a time")
         need(name != "extract" or rows.meta.dtype != object, "a column of Python objects")
         lazy = lazy(*node.args, **node.kwargs)
     meta = translator.meta()

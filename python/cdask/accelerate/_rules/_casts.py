@@ -10,12 +10,13 @@ import pandas as pd
 from pandas.tseries.api import guess_datetime_format
 
 from ... import dataframe as dd
+from ..._support._pandas_versions import STR
 from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._operations._to_datetime import of_column
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, is_supported, kind_of
 from .._translator import Native, Translator, class_of, rule
-from ._arguments import OTHER_DTYPES, need_defaults
+from ._arguments import OTHER_DTYPES, need_defaults, options_of
 from ._each_partition import summaries
 
 KEEP_VALUES = ("_expr.Projection", "_expr.Filter", "_expr.DropnaFrame", "_repartition.Repartition")
@@ -64,13 +65,20 @@ def cast(translator: Translator, rows: Native, column: Any, dtype: Any) -> Any:
     if kinds[1] == "c":
         need(kinds[0] == {"string": "s", "integer": "i"}[dtype.categories.inferred_type], OTHER_DTYPES)
         return column.astype(dtype)
-    need(set(kinds) <= set("biuf") or kinds[0] == "s" and dtype in (np.float64, np.int64, np.int32, np.int16, np.int8), OTHER_DTYPES)
+    need(set(kinds) <= set("biuf") or kinds[0] == "s" and dtype in (np.float64, np.int64, np.int32, np.int16, np.int8),
+         OTHER_DTYPES)
     made = column.astype(dtype)
     is_safe = kinds[0] != "s" and (dtype.kind == "f" or np.can_cast(*(getattr(one, "numpy_dtype", one) for one in (own, dtype))))
     if cannot_be_missing(dtype) and not cannot_be_missing(own):
         need(not translator.has_nulls(column), f"a missing value cannot be cast to {dtype}")
     need(is_safe or not translator.occurs(made.isna() != column.isna()), f"a value cannot be cast to {dtype}")
     return made
+
+
+def asks_for_strings(node: Any, column: Any) -> bool:
+    given = options_of(node, "dtypes").get("dtypes")
+    given = given.get(column.name) if isinstance(given, dict) else given
+    return given is str or isinstance(given, str) and given == "str"
 
 
 @rule("_expr", "AsType")
@@ -80,7 +88,10 @@ def astype(translator: Translator, node: Any) -> Native:
     meta, casts = translator.meta(), {}
     need(meta.index.dtype == rows.meta.index.dtype, "it changes the index")
     for column, before, after in zip(columns_of(rows.lazy), dtypes_of(rows.meta), dtypes_of(meta), strict=True):
-        if before != after or after == "object" or after == "category" and not before.categories.equals(after.categories):
+        if after == "object" and asks_for_strings(node, column):  # which are objects before pandas 3
+            need(not translator.has_nulls(column), "pandas makes a string of a missing value")
+            casts[column.name] = cast(translator, rows, column, pd.StringDtype()).astype(STR)
+        elif before != after or after == "object" or after == "category" and not before.categories.equals(after.categories):
             casts[column.name] = cast(translator, rows, column, after)
     lazy = rows.lazy._assigned(casts) if rows.ndim == 2 else casts.get(rows.lazy.name, rows.lazy)
     return rows.with_columns(lazy, meta=meta)
@@ -141,7 +152,8 @@ def parsed_times(translator: Translator, strings: Any, form: str, coerced: tuple
 
 def times_of(translator: Translator, frame: Any, **options: Any) -> Native:
     rows = translator.rows(frame, "sMi")
-    form, dayfirst, errors, is_utc, unit, _ = (options.pop(name, None) for name in "format dayfirst errors utc unit cache".split())
+    form, dayfirst, errors, is_utc, unit = (options.pop(name, None) for name in ("format", "dayfirst", "errors", "utc", "unit"))
+    options.pop("cache", None)
     need_defaults(options, yearfirst=False, exact=True, origin="unix")
     need(rows.ndim == 1 and (unit is None or rows.kinds == {"i"}), "it is applied to a dataframe, or has the option unit")
     made = rows.lazy

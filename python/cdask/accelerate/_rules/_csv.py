@@ -87,7 +87,8 @@ def read_csv(translator: Translator, node: Any) -> Native:
     unsure = set().union(*(columns_without_strings(node.func, blocks[i], stored) for i in node._partitions))
     labels = [meta.name] if meta.ndim == 1 else meta.columns.tolist()
     lazy = dd.read_csv(files.urls, blocksize=call["blocksize"], include_path_column=call["colname"] or False, **options,
-                       dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in stored}, **files.options)
+                       dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in stored},
+                       **files.options)
     need(list(lazy.columns) == list(sample.columns), "cdask would give other columns")
     lazy, bounds = files.partitions(lazy)
 

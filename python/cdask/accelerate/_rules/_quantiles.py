@@ -31,4 +31,5 @@ def quantile(translator: Translator, node: Any) -> Native:
     need(node.method == "dask" and node.ndim == 0, "it has several quantiles, or the option method")
     need(str(rows.meta.dtype).lower() in ("int32", "int64", "float64"), OTHER_DTYPES)
     found = summaries(rows.lazy.dropna(), rows.bounds, functools.partial(percentiles_and_count, percent), "float64")
-    return Native(summaries(found, single(found), functools.partial(merged, percent), "float64").max(), (0, 1), meta=np.float64(0))
+    value = summaries(found, single(found), functools.partial(merged, percent), "float64")
+    return Native(value.max(), (0, 1), meta=np.float64(0))

@@ -42,7 +42,8 @@ def check_range(translator: Translator, node: Any, lazy: Any) -> None:
         source = source.frame
     if class_of(source) != "_shuffle.SetIndex" or source.operand("user_divisions") is not None:
         bins, ends = lazy.index.to_series(), {node.divisions[0], node.divisions[-1]}
-        need(not translator.occurs((bins.isin(list(ends)).sum() != len(ends)).to_series()), "its divisions are wider than its rows")
+        need(not translator.occurs((bins.isin(list(ends)).sum() != len(ends)).to_series()),
+             "its divisions are wider than its rows")
 
 
 @rule("tseries.resample", " ".join(f"Resample{name}" for name in AGGREGATIONS), pays=True)
