@@ -99,6 +99,8 @@ class Plan:
         if self.may_skip_optimizer and (made := self.whole(self.roots, False, by_dask)):
             return made
         roots = self.tuned(FinalizeCompute(_ExprSequence(*self.roots)))
+        if self.writes:
+            return self.mixed(roots)
         return self.whole(roots, True, by_dask) or self.mixed(roots, self.translator)
 
     def partitions(self, is_method: bool) -> Sequence[Any]:
@@ -106,7 +108,7 @@ class Plan:
         if self.has_failed:
             return list(map(new_collection, self.roots))
         roots = [optimize_until(self.roots[0], "tuned-logical")] if is_method else self.tuned(_ExprSequence(*self.roots))
-        return self.mixed(roots, Translator(roots, self.confirmed, True))
+        return self.mixed(roots)
 
     def note_persisted(self, collections: Sequence[Any]) -> None:
         for collection, native in zip(collections, self.native_roots, strict=False):
@@ -139,9 +141,11 @@ class Plan:
             return [self.handover.values[root._name] for root in roots]
         return [self.collection(self.handover.tasks, root, (None, None), [(names[root._name], 0)]) for root in roots]
 
-    def mixed(self, roots: Sequence[Any], logical: Translator) -> Sequence[Any]:
+    def mixed(self, roots: Sequence[Any], logical: Translator | None = None) -> Sequence[Any]:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
-        hidden = roots if self.has_failed else with_hidden_aggregations(roots, logical)
+        if logical is None and any(isinstance(node, ApplyConcatApply) for node in inputs_first(roots)):
+            logical = Translator(roots, self.confirmed, True)
+        hidden = roots if self.has_failed or logical is None else with_hidden_aggregations(roots, logical)
         roots = (lowering := Lowering(roots, hidden)).roots
         partial = partly_needed(roots)
 
@@ -162,6 +166,7 @@ class Plan:
         self.entry.is_whole = all(encoded_input(root)._name in natives for root in roots)
         self.entry.native[:0] = _rules.steps_of([node for node, _ in leaves])
         if self.entry.is_shown and not self.entry.is_whole and not self.has_failed:
+            logical = logical or Translator(lowering.logical, self.confirmed, True)
             note_obstacles(self.entry, lowering, logical, self.translator, natives)
         self.entry.charge(NATIVE, [*self.handover.tasks, *(root.frame._name for root in roots if encoded_input(root) is not root)])
         self.entry.end_planning(self.place.client)

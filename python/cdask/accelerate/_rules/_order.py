@@ -21,11 +21,18 @@ from .._dtypes import index_dtypes
 from .._translator import Native, Order, Translator, class_of, inputs_first, single
 from ._arguments import listed
 
-COUNTS = ("_reductions.Count", "_reductions.Len", "_reductions.Size")
+UNORDERED = ("_reductions.Count", "_reductions.Len", "_reductions.Size", "_categorical.GetCategories")
+SAME_ROWS = ("_expr.Projection", "_expr.Index", "_shuffle.SetIndex", "_shuffle.SortValues")
 
 
 def need_order(rows: Native) -> None:
     need(rows.order is not Order.OTHER, "only Dask's tasks give the order of its input")
+
+
+def ignores_order(translator: Translator, node: Any) -> bool:
+    """Whether all results are the same for any order of the node's rows."""
+    return all(class_of(one) in UNORDERED or class_of(one) in SAME_ROWS and ignores_order(translator, one)
+               for one in translator.consumers[node._name])
 
 
 def repeats_order(node: Any) -> bool:
@@ -84,7 +91,7 @@ def hashed(keys: pd.DataFrame, count: int, announced: list[Any]) -> pd.Series:
 
 def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[[], list[Any]], **facts: Any) -> Native:
     """`lazy` has the order that Dask gives one partition. Several follow each other by the hash of their keys."""
-    if not translator.is_optimized or all(class_of(one) in COUNTS for one in translator.consumers[node._name]):
+    if not translator.is_optimized or ignores_order(translator, node):
         facts["order"] = Order.OTHER
         return Native(lazy, None, has_open_numbers=True, **facts)
     if node.npartitions == 1 and not getattr(node, "should_shuffle", False):

@@ -15,7 +15,7 @@ from .._dtypes import dtypes_of, kind_of
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import numbering, with_index
-from ._order import check_ties, need_order, repeats_order, shows_order
+from ._order import check_ties, ignores_order, need_order, repeats_order, shows_order
 
 CONDITIONS = (ast.Expression, ast.BoolOp, ast.boolop, ast.Compare, ast.Eq, ast.NotEq, ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.Name,
               ast.Load, ast.Constant, ast.BinOp, ast.BitAnd, ast.BitOr, ast.Add, ast.Sub, ast.Mult, ast.UnaryOp, ast.USub)
@@ -84,6 +84,8 @@ def sort_values(translator: Translator, node: Any) -> Native:
     rows = translator.rows(node.frame)
     need_defaults(options_of(node, "sort_function", "sort_function_kwargs"))
     check_keys(rows, keys := listed(node.by))
+    if ignores_order(translator, node):
+        return Native(rows.lazy, None, Index.OTHER, Order.OTHER)
     lazy = rows.lazy.sort_values(keys, ascending=node.ascending, na_position=node.na_position,
                                  ignore_index=bool(node.ignore_index))
     made = rows.with_rows(lazy, bounds=single(lazy, rows.is_single), order=order_of_sort(translator, node, keys),
@@ -98,6 +100,8 @@ def set_index(translator: Translator, node: Any) -> Native:
     need_defaults(options_of(node, "user_divisions", "append", "ascending"), append=False, ascending=True)
     check_keys(rows, [label])
     need(not translator.has_nulls(rows.lazy[label]), "the index has missing values")
+    if ignores_order(translator, node):
+        return Native(with_index(rows, rows.lazy, label, node.drop), None, order=Order.OTHER)
     lazy = with_index(rows, rows.lazy.sort_values(label), label, node.drop)
     return Native(lazy, single(lazy, rows.is_single and node.operand("npartitions") is None),
                   order=order_of_sort(translator, node, [label]))
