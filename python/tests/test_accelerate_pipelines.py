@@ -31,8 +31,7 @@ def built(form, folder):
 
 def check_files(form, folder, tmp_path):
     def write(to):
-        df.to_parquet(to)
-        df.map_partitions(lambda part: part.assign(dtypes=str(list(part.dtypes)))).to_csv(to)
+        df.map_partitions(lambda part: part.assign(dtypes=str(list(part.dtypes)))).to_parquet(to)
 
     df = built(form, folder)
     write(tmp_path / "dasks")
@@ -53,6 +52,12 @@ def test_shuffles_and_writers_on_a_cluster(folder, tmp_path):
     with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None, host="127.0.0.1"):
         assert "HashJoinP2P" in check_files("df.merge(other, on='id', how='left')", folder, tmp_path / "join")
         assert "P2PShuffle" in check_files("df.set_index('k')", folder, tmp_path / "sort")
+        df = SOURCES["csv"](folder)
+        df.to_csv(tmp_path / "dasks/all.csv", single_file=True)
+        with accelerated() as entries:
+            df.to_csv(tmp_path / "ours/all.csv", single_file=True)
+    assert_same_files(tmp_path / "ours", tmp_path / "dasks")
+    assert entries[0].route == "native"
 
 
 @pytest.mark.parametrize("method", ["tasks", "disk"])
@@ -76,6 +81,19 @@ def test_a_value_that_the_engine_cannot_hold(tmp_path, form):
     with accelerated():
         years = eval(form, {"df": dd.read_parquet(tmp_path)}).map_partitions(lambda part: part.until.dt.year).compute()
     assert sorted(years) == [2020, 2021, 9999]
+
+
+def test_pandas_reads_only_the_block_that_the_engine_refuses(tmp_path, monkeypatch):
+    from dask.dataframe.io import csv
+    for i, cell in enumerate(["1", "2", "NA"]):
+        (tmp_path / f"{i}.csv").write_text("a,b\n" + "1,x\n" * 30 + f"{cell},y\n")
+    blocks, read = [], csv.pandas_read_text
+    monkeypatch.setattr(csv, "pandas_read_text", lambda *args, **options: blocks.append(args[1]) or read(*args, **options))
+    with accelerated():
+        assert dd.read_csv(tmp_path / "[01].csv").map_partitions(len).compute().tolist() == [31, 31]
+        with pytest.raises(ValueError, match="Mismatched dtypes"):
+            dd.read_csv(tmp_path / "*.csv").map_partitions(len).compute()
+    assert [block[-5:] for block in blocks] == [b"NA,y\n"]
 
 
 @pytest.mark.parametrize("kinds", [["card", "other", "card", "other"], ["card", "card", "card", None]])
