@@ -10,7 +10,7 @@ import sys
 import threading
 import warnings
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, cast
 
 EVERY_MESSAGE, NO_MESSAGE = re.compile(""), re.compile("(?!)")
 
@@ -32,7 +32,7 @@ def warnings_ignored() -> Iterator[None]:
             warnings.simplefilter("ignore")
             yield
         return
-    pattern = ThreadPattern()
+    pattern: Any = ThreadPattern()
     pattern.match = EVERY_MESSAGE.match
     filters: Any = warnings.filters
     filters.insert(0, added := ("ignore", pattern, Warning, None, 0))
@@ -40,6 +40,6 @@ def warnings_ignored() -> Iterator[None]:
         yield
     finally:
         del pattern.match  # another thread's catch_warnings() may have copied the filter, and bring it back
-        for listed in filters, warnings.filters:
+        for listed in filters, cast(Any, warnings.filters):
             with contextlib.suppress(ValueError):
                 listed.remove(added)

@@ -26,9 +26,9 @@ _client: contextvars.ContextVar[Any] = contextvars.ContextVar("client", default=
 
 
 def is_of_array(layer: Any) -> bool:
-    """The argument of a delayed call is one layer, in which a task joins the chunks."""
-    return ("chunk_type" in (layer.collection_annotations or ())
-            or layer.is_materialized() and any(type(key) is str and "finalize" in key for key in layer))
+    """An array loses its layers when it becomes delayed objects, or the argument of one."""
+    from .._array_steps._graph import may_gain
+    return "chunk_type" in (layer.collection_annotations or ()) or layer.is_materialized() and any(map(may_gain, layer.values()))
 
 
 def may_have_arrays(collection: Any) -> bool:

@@ -68,4 +68,5 @@ def run_script(name: str, arguments: list[str]) -> None:
         names.update(__file__=path, __loader__=loader)
         if sys.version_info < (3, 15):
             names["__cached__"] = None
-        exec(loader.get_code("__main__") if is_compiled else compile(loader.get_data(path), path, "exec", dont_inherit=True), names)
+        code = loader.get_code("__main__") if is_compiled else compile(loader.get_data(path), path, "exec", dont_inherit=True)
+        exec(code, names)

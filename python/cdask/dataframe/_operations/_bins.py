@@ -14,8 +14,8 @@ import pandas as pd
 from pandas.tseries import offsets
 from pandas.tseries.frequencies import to_offset
 
-from ..._support._warnings import warnings_ignored
 from ..._support._pandas_versions import resample_rule
+from ..._support._warnings import warnings_ignored
 from .._functions._rowwise import rowwise
 
 if TYPE_CHECKING:
