@@ -15,6 +15,7 @@ from ._nodes import Aggregated
 from ._report import IN_DASK, Entry
 from ._rules import ARGUMENTS, NO_GAIN
 from ._translator import Native, Translator, class_of, inputs_first, name_of, single
+from ._writing import encoded_input
 
 OTHER_PARTITIONS = "only Dask's tasks give its partitions, index or categories"
 
@@ -112,7 +113,7 @@ def counterparts(roots: Sequence[Any], others: Sequence[Any]) -> dict[str, Any]:
 def note_obstacles(entry: Entry, lowering: Lowering, logical: Translator, lowered: Translator, leaves: Container[str]) -> None:
     """Dask runs the nodes above the `leaves`. An obstacle is charged with its own tasks and those up to the next obstacle."""
     obstacles, steps, causes = Survey(logical).obstacles(), lowering.steps(), dict[str, str]()
-    for node in inputs_first(lowering.roots, lambda node: node._name in leaves):
+    for node in inputs_first(map(encoded_input, lowering.roots), lambda node: node._name in leaves):
         if node._name in leaves or class_of(node) in ARGUMENTS:
             continue
         step, native = steps[node._name], lowered.natives.get(node._name)
