@@ -79,6 +79,19 @@ def test_a_join_before_a_function_is_named(path):
     assert "Merge" in str(entries[-1].native + entries[-1].reasons)
 
 
+def test_later_steps_are_obstacles_only_for_reasons_of_their_own(tmp_path):
+    orders().to_csv(tmp_path / "a.csv", index=False)
+    df = dd.read_csv(tmp_path / "a.csv", blocksize=4000)
+    later = df.map_partitions(lambda part: part)
+    with accelerated() as entries:
+        later = later.assign(at=dd.to_datetime(later.day), y=later.y - later.y.mean())
+        later.groupby("k").agg({"at": "max", "y": "sum"}).compute()
+        df.merge(df, on="id").map_partitions(lambda part: part).y_x.describe().compute()
+        df.to_parquet(tmp_path / "out", use_byte_stream_split=["y"])
+    assert [[reason.partition(":")[0] for reason in entry.reasons] for entry in entries] == [
+        ["MapPartitions"], ["MapPartitions", "DescribeNumeric"], ["to_parquet"]]
+
+
 def test_arrays_and_bags_are_compared_but_writers_run_once(capsys, tmp_path):
     numbers = itertools.count()
     accelerate.install(compare=True)

@@ -8,22 +8,27 @@ import pandas as pd
 from dask._expr import _ExprSequence
 from dask.utils import key_split
 
-from ..dataframe import from_pandas
+from ..dataframe import from_delayed
+from ..delayed import delayed
 from ._declined import Declined
 from ._dtypes import check_source
 from ._nodes import Aggregated
 from ._report import IN_DASK, Entry
 from ._rules import ARGUMENTS, NO_GAIN
-from ._translator import Native, Translator, class_of, inputs_first, name_of, single
-from ._writing import encoded_input
+from ._translator import RULES, Native, Translator, class_of, inputs_first, name_of, single
 
 OTHER_PARTITIONS = "only Dask's tasks give its partitions, index or categories"
+
+
+def unknown_rows() -> None:
+    """A rule that looks at a sample must not take the lack of one for an obstacle."""
+    raise LookupError("only Dask's tasks give these rows")
 
 
 def stand_in(meta: Any) -> Native:
     rows = meta if isinstance(meta, (pd.DataFrame, pd.Series)) else pd.Series([meta])
     check_source(rows)
-    lazy = from_pandas(rows, npartitions=1)
+    lazy = from_delayed([delayed(unknown_rows)()], meta=rows.iloc[:0])
     return Native(lazy if rows is meta else lazy.max(), single(lazy), meta=meta)
 
 
@@ -90,8 +95,11 @@ class Lowering:
             lowest = node
             while (lower := self.lowered.get(lowest._name, lowest))._name != lowest._name:
                 lowest = lower
+            # A step with nothing to do lowers to its input, which is then lowered under another name.
+            step = next((one for one in node.dependencies()
+                         if one._name not in self.lowered and type(one) is type(self.lowered.get(node._name))), node)
             for one in inputs_first([lowest], lambda one: one._name in found):
-                found.setdefault(one._name, logical.get(node._name, node))
+                found.setdefault(one._name, logical.get(step._name, step))
         # Simplifying renames the nodes after each one that it changes.
         by_prefix = {key_split(name): step for name, step in found.items()}
         by_place = {name: found[one._name] for name, one in counterparts(self.roots, self.unsimplified).items()
@@ -113,9 +121,9 @@ def counterparts(roots: Sequence[Any], others: Sequence[Any]) -> dict[str, Any]:
 def note_obstacles(entry: Entry, lowering: Lowering, logical: Translator, lowered: Translator, leaves: Container[str]) -> None:
     """Dask runs the nodes above the `leaves`. An obstacle is charged with its own tasks and those up to the next obstacle."""
     obstacles, steps, causes = Survey(logical).obstacles(), lowering.steps(), dict[str, str]()
-    for node in inputs_first(map(encoded_input, lowering.roots), lambda node: node._name in leaves):
-        if node._name in leaves or class_of(node) in ARGUMENTS:
-            continue
+    for node in inputs_first(lowering.roots, lambda node: node._name in leaves):
+        if node._name in leaves or class_of(node) in ARGUMENTS or class_of(node).startswith("io.parquet.ToParquet"):
+            continue  # a writer gives its own reason
         step, native = steps[node._name], lowered.natives.get(node._name)
         inherited = [causes[one._name] for one in node.dependencies() if one._name in causes]
         if step._name in obstacles:
@@ -123,7 +131,9 @@ def note_obstacles(entry: Entry, lowering: Lowering, logical: Translator, lowere
         elif inherited:
             causes[node._name] = max(inherited, key=list(dict.fromkeys(causes.values())).index)
         elif native is None or native.pays:
-            own = lowered.reasons.get(node._name) if type(node) in (type(step), Aggregated) else None
+            own = lowered.reasons.get(node._name) if class_of(node) in RULES else None
             causes[node._name] = f"{name_of(step)}: {own or OTHER_PARTITIONS}"
         entry.charge(causes.get(node._name, IN_DASK), [node._name])
-    entry.reasons += dict.fromkeys(causes.values()) or [NO_GAIN]
+    entry.reasons += dict.fromkeys(causes.values())
+    if not entry.reasons:
+        entry.reasons.append(NO_GAIN)

@@ -80,7 +80,7 @@ class Entry:
     def end_planning(self, client: Any) -> None:
         """Dask's scheduler takes over."""
         self.parts["planning"] += time.perf_counter() - self.start - sum(self.parts.values())
-        if self.is_shown and not self.is_whole:
+        if self.is_shown:
             self.task_seconds = self.timers.enter_context(_timing.in_process() if client is None else _timing.on_cluster(client))
 
     def costs(self, seconds: float) -> dict[str, float]:
