@@ -89,7 +89,7 @@ def test_later_steps_are_obstacles_only_for_reasons_of_their_own(tmp_path):
         df.merge(df, on="id").map_partitions(lambda part: part).y_x.describe().compute()
         df.to_parquet(tmp_path / "out", use_byte_stream_split=["y"])
     assert [[reason.partition(":")[0] for reason in entry.reasons] for entry in entries] == [
-        ["MapPartitions"], ["MapPartitions", "DescribeNumeric"], ["to_parquet"]]
+        ["MapPartitions"], ["MapPartitions", "DescribeNumeric"], ["to_parquet"]], str(entries)
 
 
 def test_arrays_and_bags_are_compared_but_writers_run_once(capsys, tmp_path):

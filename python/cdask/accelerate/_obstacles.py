@@ -9,6 +9,7 @@ from dask._expr import _ExprSequence
 from dask.utils import key_split
 
 from ..dataframe import from_delayed
+from ..dataframe._calls._same_rows import have_other_rows
 from ..delayed import delayed
 from ._declined import Declined
 from ._dtypes import check_source
@@ -64,7 +65,11 @@ class Survey(Translator):
         return super().of(node)
 
     def beside(self, rows: Native, node: Any) -> Any:
-        return self.of(node).lazy
+        """A stand-in has rows of its own, which is no obstacle."""
+        lazy = self.of(node).lazy
+        if have_other_rows(rows.lazy, lazy):
+            raise Declined
+        return lazy
 
     def obstacles(self) -> dict[str, str]:
         needed = self.needed | {root._name for root in roots_of(self)}
@@ -96,8 +101,8 @@ class Lowering:
             while (lower := self.lowered.get(lowest._name, lowest))._name != lowest._name:
                 lowest = lower
             # A step with nothing to do lowers to its input, which is then lowered under another name.
-            step = next((one for one in node.dependencies()
-                         if one._name not in self.lowered and type(one) is type(self.lowered.get(node._name))), node)
+            step: Any = next((one for one in node.dependencies()
+                              if one._name not in self.lowered and type(one) is type(self.lowered.get(node._name))), node)
             for one in inputs_first([lowest], lambda one: one._name in found):
                 found.setdefault(one._name, logical.get(step._name, step))
         # Simplifying renames the nodes after each one that it changes.
