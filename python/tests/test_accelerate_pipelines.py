@@ -90,7 +90,7 @@ def test_pandas_reads_only_the_block_that_the_engine_refuses(tmp_path, monkeypat
     blocks, read = [], csv.pandas_read_text
     monkeypatch.setattr(csv, "pandas_read_text", lambda *args, **options: blocks.append(args[1]) or read(*args, **options))
     with accelerated():
-        assert dd.read_csv(tmp_path / "[01].csv").map_partitions(len).compute().tolist() == [31, 31]
+        assert dd.read_csv(tmp_path / "[01]*.csv").map_partitions(len).compute().tolist() == [31, 31]
         with pytest.raises(ValueError, match="Mismatched dtypes"):
             dd.read_csv(tmp_path / "*.csv").map_partitions(len).compute()
     assert [block[-5:] for block in blocks] == [b"NA,y\n"]

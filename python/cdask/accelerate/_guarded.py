@@ -18,7 +18,6 @@ from .._conversion._schema import Schema
 from .._for_dask._dask_api import Task, TaskRef, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled, joint_graphs
 from .._on_dask._dask_protocol import expression_of
-from .._on_dask._dask_worker import finish
 from .._serializing import _pickling
 from ..dataframe._calls._same_rows import columns_of
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
@@ -42,12 +41,16 @@ def file_source_of(node: Any) -> Any:
     return source if is_blockwise and not others and RULES[class_of(source)][1] else None
 
 
+def converted(pieces: list[Any], schema: Schema, meta: Any, renumbers: bool, *rest: Any) -> Any:
+    rows = schema.of([one.value for one in pieces])
+    return finished((rows.reset_index(drop=True) if renumbers else rows).compute(scheduler="sync"), meta, renumbers, *rest)
+
+
 def native_parts(tasks: dict[Any, Any], leaves: list[list[Any]], doubts: list[Any], shapes: bytes) -> list[Any] | None:
     found, tables = dask.core.get(tasks, [doubts, leaves])
     if any(_abi.dk_table_nrows(one.value.as_.table) for one in found):
         return None
-    return [finished(finish(schema, pieces), *shape)
-            for pieces, (schema, *shape) in zip(tables, _pickling.unpickled(shapes), strict=True)]
+    return [converted(pieces, *shape) for pieces, shape in zip(tables, _pickling.unpickled(shapes), strict=True)]
 
 
 def run(native: tuple[Any, ...], tasks: dict[Any, Any], keys: list[Any]) -> Any:
@@ -96,7 +99,7 @@ def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any]) -> G
     shared = [doubt for doubt, some in zip(doubts, keys[len(nodes):], strict=True) if not own.isdisjoint(culled(graph, some))]
     if len(shared) < len(doubts):  # another scan of the file may divide it elsewhere
         return guarded(leaves, {doubt: doubts[doubt] for doubt in shared})
-    shapes = _pickling.pickled([(_pickling.pickled(Schema(one.lazy, has_divisions=False)), *one.shape) for one in natives])
+    shapes = _pickling.pickled([(Schema(one.lazy, has_divisions=False), *one.shape) for one in natives])
     dasks = convert_legacy_graph({key: task for node in inputs_first(nodes) for key, task in node._layer().items()})
     name = nodes[0]._name if len(nodes) == 1 else f"native-{tokenize([node._name for node in nodes])}"
     tasks, function = [], portable(run)

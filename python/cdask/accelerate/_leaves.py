@@ -12,6 +12,7 @@ import numpy as np
 from .._computing._collections import compute, persist
 from .._for_dask._dask_api import Alias, DataNode
 from .._on_dask._dask_protocol import planned_together
+from .._on_dask._dask_recovery import register_by_dask_client
 from ..dataframe._operations._dask_collections import blocks_of
 from ._dtypes import finished
 from ._guarded import file_source_of, guarded
@@ -39,6 +40,7 @@ class Handover:
         self.true_doubts: list[Doubt] = []  # if there are any, the rest is void
         self.values: dict[str, Any] = {}  # of the leaves that have been computed at once
         self.tasks: dict[Any, Any] = {}  # which give the leaves' partitions under the keys of Dask's own
+        self.names: dict[str, str] = {}  # of the tasks that convert each leaf's native partitions
 
     def doubts_of(self, leaves: Leaves) -> dict[Doubt, Any]:
         return {key: mask for _, native in leaves for key, mask in native.doubts.items() if key not in self.confirmed}
@@ -52,14 +54,17 @@ class Handover:
         found = (by_dask or self.compute)(*(mask.any() for mask in doubts.values()), *(one.lazy for _, one in leaves))
         self.take(doubts, leaves, found)
 
-    def promises(self, leaves: Leaves) -> dict[str, str]:
-        """For a caller that does not wait. Returns the name in the key of each result."""
+    def promises(self, leaves: Leaves) -> None:
+        """For a caller that does not wait."""
         doubts = self.doubts_of(leaves)
         self.take(doubts, [], self.compute(*(mask.any() for mask in doubts.values())))
-        return {} if self.true_doubts else self.add_native_tasks(leaves)
+        if not self.true_doubts:
+            self.add_native_tasks(leaves)
 
     def partitions(self, leaves: Leaves, needs_exact_meta: bool) -> None:
         """A leaf that cannot be guarded is computed now. Its rows are kept if it holds them all anyway, and spill."""
+        if self.place.client is not None:
+            register_by_dask_client(self.place.client)
         others, doubts = self.guard(leaves, needs_exact_meta)
         wanted: Leaves = []
         kept: Leaves = []
@@ -76,9 +81,10 @@ class Handover:
         self.take(doubts, wanted, self.compute(*asked))
         if self.true_doubts:
             return
-        names = self.add_native_tasks(kept + streamed)
+        self.add_native_tasks(kept + streamed)
         for key in (key for node, _ in others for key in node.__dask_keys__()):
-            self.tasks[key] = Alias(key, (names[key[0]], key[1])) if key[0] in names else DataNode(key, self.values[key[0]])
+            name = self.names.get(key[0])
+            self.tasks[key] = Alias(key, (name, key[1])) if name else DataNode(key, self.values[key[0]])
 
     def guard(self, leaves: Leaves, needs_exact_meta: bool) -> tuple[Leaves, dict[Doubt, Any]]:
         """Returns the leaves that cannot be guarded, and the doubts to be answered now."""
@@ -105,10 +111,8 @@ class Handover:
             self.values = {node._name: finished(value, *native.shape)
                            for (node, native), value in zip(wanted, found[len(doubts):], strict=False)}
 
-    def add_native_tasks(self, leaves: Leaves) -> dict[str, str]:
-        names = {}
+    def add_native_tasks(self, leaves: Leaves) -> None:
         with planned_together([native.lazy for _, native in leaves]):
             for node, native in leaves:
-                graph, names[node._name] = blocks_of(native.lazy, finished, *native.shape, bounds=native.bounds)
+                graph, self.names[node._name] = blocks_of(native.lazy, finished, *native.shape, bounds=native.bounds)
                 self.tasks.update(dask.utils.ensure_dict(graph))
-        return names

@@ -9,15 +9,17 @@ from typing import Any
 import dask
 from dask._expr import _ExprSequence, optimize_until
 from dask.dataframe.dask_expr import new_collection
+from dask.dataframe.dask_expr._expr import Blockwise
 from dask.dataframe.dask_expr._reductions import ApplyConcatApply
 from dask.dataframe.dask_expr._shuffle import BaseSetIndexSortValues
-from dask.utils import key_split
+from dask.utils import M, key_split
 
 from .._for_dask._dask_api import Expr, FinalizeCompute, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled
 from . import _rules
 from ._declined import Declined, reason_of
 from ._dtypes import Levels
+from ._fusion import fused
 from ._guarded import file_source_of
 from ._leaves import Handover, Leaves
 from ._nodes import Aggregated, from_tasks
@@ -58,6 +60,15 @@ def partly_needed(roots: Sequence[Any]) -> set[str]:
     """The nodes of which Dask may compute only some partitions, as for head(). Their doubts would read them all."""
     return {node._name for node in inputs_first([one for one in inputs_first(roots) if class_of(one) == "_expr.Partitions"],
                                                 lambda node: class_of(node).startswith(("_shuffle.", "_reductions.")))}
+
+
+def as_needed(translator: Translator, node: Any) -> Native:
+    """Dask's search for divisions needs no index, which would double the memory of its merged partitions."""
+    native = translator.natives[node._name]
+    finds_divisions = all(class_of(one) == "_quantiles.RepartitionQuantiles"
+                          or class_of(one) == "_expr.MapPartitions" and (one.func is M.min or one.func is M.max)
+                          for one in translator.consumers[node._name])
+    return dataclasses.replace(native, index=Index.RENUMBERED) if finds_divisions and native.has_rows else native
 
 
 class Plan:
@@ -128,18 +139,18 @@ class Plan:
 
         def hand_over(leaves: Leaves) -> None:
             if by_dask is None:
-                names.update(self.handover.promises(leaves))
+                self.handover.promises(leaves)
             else:
                 self.handover.results(leaves, by_dask if self.place.needs_graph else None)
 
-        names: dict[str, str] = {}
         if not self.settle(roots, is_optimized, choose, hand_over):
             return None
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
         self.entry.end_planning(self.place.client)
         if by_dask is not None:
             return [self.handover.values[root._name] for root in roots]
-        return [self.collection(self.handover.tasks, root, (None, None), [(names[root._name], 0)]) for root in roots]
+        return [self.collection(self.handover.tasks, root, (None, None), [(self.handover.names[root._name], 0)])
+                for root in roots]
 
     def mixed(self, roots: Sequence[Any], logical: Translator | None = None) -> Sequence[Any]:
         """Dask's own tasks, of which the first steps are replaced by native ones."""
@@ -156,7 +167,7 @@ class Plan:
                             and len(native.bounds or ()) == node.npartitions + 1
                             and (node._name not in partial
                                  or not native.doubts and (node.npartitions == 1 or file_source_of(node) is not None)))
-            return [(node, translator.natives[node._name]) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
+            return [(node, as_needed(translator, node)) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
 
         # Nobody can look at the dtypes of the partitions on a cluster.
         needs_exact_meta = self.place.client is not None and self.entry.verb == "persist"
@@ -176,6 +187,9 @@ class Plan:
         for node in inputs_first(roots, lambda node: node._name in natives):
             tasks.update({} if node._name in natives else node._layer())
         tasks |= convert_legacy_graph(tasks)  # which drops futures
+        blockwise = {node._name for node in inputs_first(roots) if isinstance(node, Blockwise)}
+        tasks = fused(tasks, {*blockwise, *natives, *self.handover.names.values()},
+                      [key for root in roots for key in root.__dask_keys__()])
         return [self.collection(tasks, root, root.divisions, root.__dask_keys__()) for root in roots]
 
     def settle(self, roots: Sequence[Any], is_optimized: bool, choose: Callable[[Translator], Leaves],
