@@ -59,6 +59,7 @@ def csv_column(values: Any) -> Any:
     if values.dtype == object:
         need(set(map(type, values.dropna().to_numpy())) <= {str}, "pandas formats objects")
         return pa.array(values, pa.large_string(), from_pandas=True)
+    need(values.dtype.kind != "M" or not (values.min().year < 1000 or values.max().year > 9999), "pandas pads years in its own way")
     column = pa.array(values, from_pandas=True)
     need(not has_nans(column), "the engine takes NaN for missing")
     return column.dictionary_decode() if pa.types.is_dictionary(column.type) else column
