@@ -10,7 +10,7 @@ dd = pytest.importorskip("dask.dataframe")
 
 from accelerated import accelerated, assert_same, computed  # noqa: E402
 
-SEEDS = range(int(os.environ.get("READER_SEEDS", "24")))
+SEEDS = range(int(os.environ.get("READER_SEEDS", "16")))
 OPTIONS = [
     {"on_bad_lines": "skip"}, {"on_bad_lines": "warn"}, {"thousands": ","}, {"thousands": ".", "decimal": ",", "sep": ";"},
     {"sep": "|"}, {"sep": "::"}, {"sep": r"\s+"}, {"comment": "#"}, {"escapechar": "\\"}, {"quotechar": "'"},

@@ -113,3 +113,16 @@ def test_unstacked_groups_have_the_order_of_dask(folder, form, source):
         found = computed(program_of(form, folder, source))
     assert_same(found.unstack(), computed(program_of(form, folder, source)).unstack())
     assert any(step.startswith("groupby") for step in entries[-1].native)
+
+
+def test_steps_that_look_at_each_partition_on_a_cluster(folder):
+    distributed = pytest.importorskip("distributed")
+
+    def program():
+        df = SOURCES["json"](folder)
+        df = df.assign(month=dd.to_numeric(df.day.str[:2]))
+        return df[df.x < df.x.quantile(0.8)].categorize(["city"])
+
+    with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None, host="127.0.0.1"):
+        entries = compared(program)
+    assert [entry.route for entry in entries[-2:]] == ["native"] * 2, entries

@@ -1,11 +1,11 @@
 """read_csv and read_table, with the blocks and dtypes that Dask has chosen."""
 from __future__ import annotations
 
-import copy
 import io
 import re
 import weakref
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pandas as pd
@@ -19,22 +19,23 @@ from ._casts import guessed_format, parsed_times
 from ._csv_options import DATES, check_lines, native_options
 from ._each_partition import summaries
 from ._files import selected
-from ._text_files import LITERAL, Block, Files, check_cells, is_opaque
+from ._text_files import LITERAL, PEEK_NBYTES, Block, Files, check_cells, is_opaque
 
-START_NBYTES, START_NROWS = 1 << 16, 20
+PEEK_NROWS = 20
+REQUESTS = 16  # at a time, to a remote file system
 _starts: weakref.WeakKeyDictionary[Any, dict[Any, set[Any]]] = weakref.WeakKeyDictionary()  # by the reader's function
 
 
 def first_rows(call: dict[str, Any], block: Block) -> pd.DataFrame:
     """As Dask's task parses them, before it casts them to the dtypes of its sample."""
-    options = {name: value for name, value in call["kwargs"].items() if name not in DATES} | {"nrows": START_NROWS}
-    with copy.copy(block.file) as file:
+    options = {name: value for name, value in call["kwargs"].items() if name not in DATES} | {"nrows": PEEK_NROWS}
+    with block.peek() as file:
         if not block.offset:
             return call["reader"](file, **options)
         file.seek(block.offset)
         file.readline()
         remaining = block.offset + (block.length or 0) - file.tell()
-        data = file.read(min(remaining, START_NBYTES)) + file.readline() if remaining >= 0 else b""
+        data = file.read(min(remaining, PEEK_NBYTES)) + file.readline() if remaining >= 0 else b""
     header = call["header"] if options.get("names") is None else b""
     need(not header or not data.startswith(header.rstrip()), "Dask takes a row for a header")
     options |= {"skiprows": None, "header": None if options["header"] is None else "infer"}
@@ -84,7 +85,9 @@ def read_csv(translator: Translator, node: Any) -> Native:
     options = native_options(call["reader"], given, stored)
     blocks = [Block(*task.args[:3]) for task in node.iterables[0]]
     files = Files.of(blocks, node._partitions)
-    unsure = set().union(*(columns_without_strings(node.func, blocks[i], stored) for i in node._partitions))
+    with ThreadPoolExecutor(REQUESTS) as pool:
+        each: Any = pool.map if "storage_options" in files.options else map
+        unsure = set().union(*each(lambda i: columns_without_strings(node.func, blocks[i], stored), node._partitions))
     labels = [meta.name] if meta.ndim == 1 else meta.columns.tolist()
     lazy = dd.read_csv(files.urls, blocksize=call["blocksize"], include_path_column=call["colname"] or False, **options,
                        dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in stored},

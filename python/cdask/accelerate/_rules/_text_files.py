@@ -1,22 +1,25 @@
 """Dask has no nodes of their own for read_csv and read_json, so their rules look at the calls that read the blocks."""
 from __future__ import annotations
 
-import copy
+import contextlib
 import dataclasses
 import itertools
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from csv import QUOTE_NONE
 from typing import Any, NamedTuple
 
 from dask.dataframe.io import csv, json
+from fsspec.compression import compr
 
 from ... import dataframe as dd
+from ..._for_dask._dask_api import Task
 from ..._support._pandas_versions import STR
 from .._declined import need
 from .._dtypes import cannot_be_missing
 from .._translator import Translator, class_of
 from ._files import located
 
+PEEK_NBYTES = 1 << 16
 LITERAL = r"\s*([-+.,\d\se]+|true|false|[-+]?inf(inity)?)\s*$"
 
 
@@ -25,12 +28,22 @@ class Block(NamedTuple):
     offset: int = 0
     length: int | None = None
 
+    @contextlib.contextmanager
+    def peek(self) -> Iterator[Any]:
+        """Opens its file. By default, a remote one would read tens of megabytes ahead."""
+        decompress = compr[self.file.compression]
+        with self.file.fs.open(self.file.path, block_size=PEEK_NBYTES) as raw, decompress(raw, mode="r") as file:
+            yield file
+
 
 def json_calls(node: Any) -> list[Any]:
     """The task that parses each file or block. None are given for any other from_delayed()."""
     calls = []
     for one in node.delayed_container.operands:
-        function = getattr(task := getattr(one, "dask", {}).get(one.key), "func", None)
+        task: Any = getattr(one, "dask", {}).get(one.key)
+        if getattr(task, "args", ()) and task.args[0] is json.read_json_chunk:  # Dask 2025.4 wraps a call that has keywords
+            task = Task(task.key, *task.args)
+        function = getattr(task, "func", None)
         if function is not json.read_json_file and function is not json.read_json_chunk:
             return []
         calls.append(task)
@@ -50,7 +63,7 @@ def check_blocks(blocks: Sequence[Block]) -> None:
     size = last + (length or 0)
     need(length is None or size == opened.fs.size(opened.path), "a file has changed its size")
     if spans := [sorted((own, one.offset)) for i, one in enumerate(blocks) if (own := size * i // len(blocks)) != one.offset]:
-        with copy.copy(opened) as file:
+        with blocks[0].peek() as file:
             for start, end in spans:
                 file.seek(start)
                 need(b"\n" not in file.read(end - start), "cdask would divide a file at another row")
