@@ -67,7 +67,8 @@ class Native:
     @property
     def is_exact(self) -> bool:
         """Whether computing it gives Dask's result."""
-        return self.index is Index.SAME and self.order is not Order.OTHER and self.levels is not Levels.OTHER and not self.is_final
+        return (self.index is Index.SAME and self.order is not Order.OTHER and self.levels is not Levels.OTHER
+                and not self.is_final)
 
     @property
     def has_rows(self) -> bool:

@@ -29,7 +29,7 @@ def merged(percent: float, found: pd.Series) -> Any:
 def quantile(translator: Translator, node: Any) -> Native:
     rows, percent = translator.rows(node.frame), node.q[0] * 100
     need(node.method == "dask" and node.ndim == 0, "it has several quantiles, or the option method")
-    need(str(rows.meta.dtype).lower() in ("int32", "int64", "float64"), OTHER_DTYPES)
+    need(rows.meta.dtype in (np.int32, np.int64, np.float64), OTHER_DTYPES)
     found = summaries(rows.lazy.dropna(), rows.bounds, functools.partial(percentiles_and_count, percent), "float64")
     value = summaries(found, single(found), functools.partial(merged, percent), "float64")
     return Native(value.max(), (0, 1), meta=np.float64(0))
