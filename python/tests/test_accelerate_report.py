@@ -66,7 +66,7 @@ def test_every_obstacle_is_listed_by_its_cost(monkeypatch, capsys, path, dearest
     accelerate.install(report=True)
     df[df.z > df.n].groupby("k").z.sum().compute()
     report = capsys.readouterr().err
-    steps = re.findall(r"in Dask: ([\w-]+): .* \([\d.]+ s\)", report)
+    steps = re.findall(r"in Dask: ([\w-]+): .*\n +costs [\d.]+ s", report)
     assert steps[0] == dearest and sorted(steps) == ["Apply", "MapPartitions"] + ["read-csv"] * bool(options), report
     assert re.search(r"time: planning [\d.]+ s, .*Dask's tasks [\d.]+ s", report)
     assert dask._task_spec.Task.__call__ is run_task

@@ -131,5 +131,5 @@ class Report:
         if entry.native:
             lines.append(f"  native: {', '.join(dict.fromkeys(entry.native))}")
         for reason in sorted(dict.fromkeys(entry.reasons), key=lambda reason: -costs.get(reason, 0.0)):
-            lines.append(f"  in Dask: {reason}" + (f" ({costs[reason]:.3f} s)" if reason in costs else ""))
+            lines.append(f"  in Dask: {reason}" + (f"\n    costs {costs[reason]:.3f} s" if reason in costs else ""))
         say("\n".join(lines))
