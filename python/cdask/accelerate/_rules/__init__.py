@@ -25,6 +25,7 @@ from . import (  # noqa: F401
     _resample,
     _rows,
     _shuffles,
+    _values,
     _windows,
 )
 from ._in_memory import note_persisted
