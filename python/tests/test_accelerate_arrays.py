@@ -16,8 +16,8 @@ from cdask.accelerate import _schedulers  # noqa: E402
 
 @pytest.fixture(autouse=True)
 def schedulers_of_dask():
-    """`import cdask.array` changes the default."""
-    with dask.config.set(scheduler=None):
+    """`import cdask.array` changes the default, also that of the collections that are imported later."""
+    with dask.config.set(scheduler=dask.threaded.get):
         yield
 
 
@@ -80,6 +80,10 @@ def test_on_the_cluster_of_the_program(capsys):
             distributed.wait(kept := doubled.persist(optimize_graph=False))
             assert client.cluster.scheduler.tasks[kept.name, 0, 0].retries == 3
 
+            _schedulers._builds[client]["scheduler"] = None
+            assert not is_fast((heat() ** 1).mean(axis=0).compute())
+            assert "acceleration of arrays is off: the scheduler" in capsys.readouterr().err
+
             client.run(exec, "import sys; sys.modules['cdask'] = None")
             _schedulers._builds.clear()
             assert not is_fast((heat() - 0).mean(axis=0).compute())
@@ -89,6 +93,6 @@ def test_on_the_cluster_of_the_program(capsys):
 def test_the_workers_of_a_bag_inherit_nothing(monkeypatch):
     monkeypatch.setattr(sys, "is_parent", True, raising=False)
     groups = db.range(10, npartitions=2).groupby(lambda n: n % 2)
-    with accelerated():
+    with accelerated(), dask.config.set(scheduler=dask.multiprocessing.get):
         found = groups.starmap(lambda key, some: (key, sum(some), hasattr(sys, "is_parent"))).compute(num_workers=1)
     assert sorted(found) == [(0, 20, False), (1, 25, False)]

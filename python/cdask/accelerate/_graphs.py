@@ -16,7 +16,7 @@ from .._array_steps._allocator import reuse_memory
 from .._array_steps._versions import has_array_steps, is_known
 from .._for_dask import _dask_settings
 from ._declined import need, reason_of
-from ._report import Entry, need_at_all
+from ._report import OF_ARRAYS, Entry, need_at_all
 from ._schedulers import OWN, check_scheduler, check_workers, client_of, has_own_options, scheduler_of
 from ._versions import check_version
 
@@ -41,7 +41,7 @@ def may_have_arrays(collection: Any) -> bool:
 def check_array_steps(collections: Sequence[Any]) -> None:
     need(sys.modules.get("dask.array") and any(map(may_have_arrays, collections)),
          "only arrays have fast steps on processes, on clusters and under callbacks")
-    need_at_all(is_known("numpy"), f"NumPy {sys.modules['numpy'].__version__} is untested; upgrade cdask")
+    need_at_all(is_known("numpy"), f"NumPy {sys.modules['numpy'].__version__} is untested; upgrade cdask", OF_ARRAYS)
     need(has_array_steps(), "the setting array.kernels is off")
 
 

@@ -17,6 +17,7 @@ from ._declined import Declined
 
 LIBRARIES = (os.path.dirname(os.path.dirname(__file__)), *map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), "<frozen")
 NATIVE, IN_DASK = "native", "Dask's tasks"
+OF_ARRAYS = "acceleration of arrays"
 
 _announced: set[str] = set()  # since install()
 
@@ -27,13 +28,13 @@ def say(text: str) -> None:
             print(text, file=sys.stderr, flush=True)
 
 
-def need_at_all(condition: Any, otherwise: str) -> None:
-    """need() for a condition without which nothing is accelerated. The user learns of it once, even without a report."""
+def need_at_all(condition: Any, otherwise: str, subject: str = "acceleration") -> None:
+    """need() for a condition without which `subject` is wholly off. The user learns of it once, even without a report."""
     if condition:
         return
     if otherwise not in _announced:
         _announced.add(otherwise)
-        say(f"cdask: acceleration is off: {otherwise}")
+        say(f"cdask: {subject} is off: {otherwise}")
     raise Declined(otherwise)
 
 

@@ -16,7 +16,7 @@ from .._for_dask import _dask_settings
 from .._for_dask._dask_scheduler import has_dask_callbacks
 from .._support._clients import is_dask_client
 from ._declined import need
-from ._report import need_at_all
+from ._report import OF_ARRAYS, need_at_all
 from ._versions import check_version
 
 OWN: dict[Any, Any] = {dask.local.get_sync: local.get_sync, dask.threaded.get: local.get_threads,
@@ -52,7 +52,7 @@ def check_scheduler(client: Any) -> None:
     """It puts the fast steps into the graphs of arrays.   Errors: Declined."""
     if "scheduler" not in (builds := _builds.setdefault(client, {})):
         builds["scheduler"] = client.run_on_scheduler(eval, BUILD_OF_WORKER)
-    need_at_all(builds["scheduler"] == _abi.dk_build_id(), "the scheduler does not have this build of cdask")
+    need_at_all(builds["scheduler"] == _abi.dk_build_id(), "the scheduler does not have this build of cdask", OF_ARRAYS)
 
 
 def has_own_options(options: dict[str, Any]) -> bool:
