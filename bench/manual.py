@@ -18,7 +18,7 @@ from typing import Any
 from contenders import RESULTS, ROOT, medians
 from rows import cluster, functions, kernels, lakehouse, nested, parallelism, python_tasks, questions, remote, shuffles, tpcds
 from rows.network import HEADS, job_rows, target_rows
-from rows.pipelines import HEADS as PIPELINE_HEADS, ratio_rows
+from rows.pipelines import RATIO_HEADS, ratio_rows
 from rows.simulated import JOB_FIGURES
 from tables import markdown_table
 
@@ -89,7 +89,7 @@ def means(results: Results) -> str:
 
 @table
 def pipelines(results: Results) -> str:
-    return markdown_table(PIPELINE_HEADS, ratio_rows(results["pipelines"]))
+    return markdown_table(RATIO_HEADS, ratio_rows(results["pipelines"]))
 
 
 @table

@@ -16,7 +16,7 @@ from tables import print_table
 PIPELINES = {"convert": "CSV to Parquet folders", "export": "Parquet to one CSV file, with a progress bar",
              "join": "a join to Parquet", "sort": "CSV, `set_index`, Parquet", "deduplicate": "CSV, `drop_duplicates`, CSV",
              "function": "CSV, a Python function, CSV"}
-HEADS = ["accelerated / Dask", "time", "processor time", "peak memory"]
+RATIO_HEADS = ["accelerated / Dask", "time", "processor time", "peak memory"]
 SCALE_MAX, NFILES, SAMPLE_ROWS = 0.25, 8, 100
 
 
@@ -60,5 +60,5 @@ def measure_pipelines(settings: Namespace) -> tuple[dict[str, Any], bool]:
         else:
             note(f"{name}: it failed, or its files are not Dask's")
     if measured:
-        print_table("Whole pipelines with Dask's imports", HEADS, ratio_rows(measured))
+        print_table("Whole pipelines with Dask's imports", RATIO_HEADS, ratio_rows(measured))
     return {"pipelines": measured}, len(measured) == len(PIPELINES)

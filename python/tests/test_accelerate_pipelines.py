@@ -15,7 +15,8 @@ SHUFFLES = {"df.merge(other, on='id')": "Merge", "df.merge(other, on='id', how='
             "df.merge(other, on=['s', 'k'], how='outer')": "Merge", "other.merge(df, on='s', how='right')": "Merge",
             "df.sort_values('k', ascending=False)": "Shuffle", "df.sort_values(['x', 'city'], ignore_index=True)": "SortValues",
             "df.set_index('t')": "Shuffle", "df.set_index('city')": "SortIndex",
-            "df.set_index('k', divisions=[1, 3, 5, 90, 99])": "Shuffle", "df.drop_duplicates(['k', 's'], keep='last')": "Aggregate",
+            "df.set_index('k', divisions=[1, 3, 5, 90, 99])": "Shuffle",
+            "df.drop_duplicates(['k', 's'], keep='last')": "Aggregate",
             "df[['k', 'city']].drop_duplicates().set_index('k')": "SetIndexPost", "df.shuffle('x', npartitions=2)": "Shuffle"}
 
 

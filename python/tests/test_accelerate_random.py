@@ -135,8 +135,8 @@ def check_pipeline(seed, folder):
     """Like check(), for the files or the pair of results after a shuffle."""
     generator = random.Random(seed)
     source, has_callback = generator.choice(list(SOURCES)), generator.random() < 0.3
-    lines = [drawn(generator, forms) for forms, share in ((STEPS, 0.5), (SHUFFLES, 1), (STEPS, 0.3), (SHUFFLES, 0.2), (OUTPUTS, 1))
-             if generator.random() < share]
+    stages = (STEPS, 0.5), (SHUFFLES, 1), (STEPS, 0.3), (SHUFFLES, 0.2), (OUTPUTS, 1)
+    lines = [drawn(generator, forms) for forms, share in stages if generator.random() < share]
     names = {"dd": dd, "np": np, "pd": pd, "df": SOURCES[source](folder), "zones": dd.read_parquet(folder / "zones.parquet")}
 
     def build():

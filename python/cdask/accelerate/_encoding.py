@@ -1,6 +1,6 @@
 """The tasks of writers. The engine encodes a partition, and Dask's file objects get the bytes.
 
-A function may give any dtypes, so each task looks at its own partition, and leaves to pandas or pyarrow what they write otherwise.
+A function may give any dtypes, so each task looks at its own partition, and may leave it to pandas or pyarrow.
 """
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def csv_column(values: Any) -> Any:
     if values.dtype == object:
         need(set(map(type, values.dropna().to_numpy())) <= {str}, "pandas formats objects")
         return pa.array(values, pa.large_string(), from_pandas=True)
-    need(values.dtype.kind != "M" or not (values.min().year < 1000 or values.max().year > 9999), "pandas pads years in its own way")
+    need(values.dtype.kind != "M" or not (values.min().year < 1000 or values.max().year > 9999), "pandas pads such years")
     column = pa.array(values, from_pandas=True)
     need(not has_nans(column), "the engine takes NaN for missing")
     return column.dictionary_decode() if pa.types.is_dictionary(column.type) else column

@@ -179,7 +179,8 @@ class Plan:
         if self.entry.is_shown and not self.entry.is_whole and not self.has_failed:
             logical = logical or Translator(lowering.logical, self.confirmed, True)
             note_obstacles(self.entry, lowering, logical, self.translator, natives)
-        self.entry.charge(NATIVE, [*self.handover.tasks, *(root.frame._name for root in roots if encoded_input(root) is not root)])
+        self.entry.charge(NATIVE, self.handover.tasks)
+        self.entry.charge(NATIVE, [root.frame._name for root in roots if encoded_input(root) is not root])
         self.entry.end_planning(self.place.client)
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
