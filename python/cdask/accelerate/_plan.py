@@ -180,7 +180,10 @@ class Plan:
             logical = logical or Translator(lowering.logical, self.confirmed, True)
             note_obstacles(self.entry, lowering, logical, self.translator, natives)
         self.entry.charge(NATIVE, self.handover.tasks)
-        self.entry.charge(NATIVE, [root.frame._name for root in roots if encoded_input(root) is not root])
+        for root in roots:
+            if (rows := encoded_input(root)) is not root:  # a cluster times a fused chain as its last task
+                cause = NATIVE if self.place.client is None else self.entry.causes.get(rows._name, NATIVE)
+                self.entry.charge(cause, [root.frame._name])
         self.entry.end_planning(self.place.client)
         if not leaves and not any(type(node) is Aggregated for node in inputs_first(roots)):
             return list(map(new_collection, roots))
