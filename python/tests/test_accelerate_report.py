@@ -92,6 +92,15 @@ def test_later_steps_are_obstacles_only_for_reasons_of_their_own(tmp_path):
         ["MapPartitions"], ["MapPartitions", "DescribeNumeric"], ["to_parquet"]], str(entries)
 
 
+def test_a_native_writer_is_no_obstacle(tmp_path):
+    df = dd.from_pandas(orders()[["id", "k", "n", "y"]], npartitions=1)
+    keys, indexed = df.set_index("y").k.to_frame(), df.set_index("id")
+    left, right = (keys.join(indexed[name].to_frame(), on="k")[name].to_frame(name * 2) for name in "ny")
+    with accelerated() as entries:
+        left.join(right, how="outer").to_parquet(tmp_path)
+    assert "to_parquet" in entries[-1].native and "ToParquet" not in str(entries[-1].reasons)
+
+
 def test_arrays_and_bags_are_compared_but_writers_run_once(capsys, tmp_path):
     numbers = itertools.count()
     accelerate.install(compare=True)

@@ -76,6 +76,10 @@ class Survey(Translator):
         return {name: reason for name, reason in self.declined.items() if reason and name in needed}
 
 
+def is_writer(node: Any) -> bool:
+    return class_of(node).startswith("io.parquet.ToParquet")
+
+
 def roots_of(translator: Translator) -> list[Any]:
     return [node for node in translator.nodes if any(one is None for one in translator.consumers[node._name])]
 
@@ -127,9 +131,10 @@ def note_obstacles(entry: Entry, lowering: Lowering, logical: Translator, lowere
     """Dask runs the nodes above the `leaves`. An obstacle is charged with its own tasks and those up to the next obstacle."""
     obstacles, steps, causes = Survey(logical).obstacles(), lowering.steps(), dict[str, str]()
     for node in inputs_first(lowering.roots, lambda node: node._name in leaves):
-        if node._name in leaves or class_of(node) in ARGUMENTS or class_of(node).startswith("io.parquet.ToParquet"):
+        if node._name in leaves or class_of(node) in ARGUMENTS or is_writer(node):
             continue  # a writer gives its own reason
-        step, native = steps[node._name], lowered.natives.get(node._name)
+        step = node if is_writer(steps[node._name]) else steps[node._name]
+        native = lowered.natives.get(node._name)
         inherited = [causes[one._name] for one in node.dependencies() if one._name in causes]
         if step._name in obstacles:
             causes[node._name] = f"{name_of(step)}: {obstacles[step._name]}"
