@@ -6,8 +6,11 @@ import itertools
 from collections.abc import Callable
 from typing import Any
 
+import dask
 import pandas as pd
-from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex
+from dask.dataframe.dask_expr._reductions import ApplyConcatApply, Unique
+from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex, BaseSetIndexSortValues
+from dask.utils import get_default_shuffle_method
 
 from ... import dataframe as dd
 from ...dataframe._calls._same_rows import beside, columns_of
@@ -18,11 +21,38 @@ from .._dtypes import index_dtypes
 from .._translator import Native, Order, Translator, class_of, inputs_first, single
 from ._arguments import listed
 
-COUNTS = ("_reductions.Count", "_reductions.Len", "_reductions.Size")
+UNORDERED = ("_reductions.Count", "_reductions.Len", "_reductions.Size", "_categorical.GetCategories")
+SAME_ROWS = ("_expr.Projection", "_expr.Index", "_shuffle.SetIndex", "_shuffle.SortValues")
 
 
 def need_order(rows: Native) -> None:
     need(rows.order is not Order.OTHER, "only Dask's tasks give the order of its input")
+
+
+def ignores_order(translator: Translator, node: Any) -> bool:
+    """Whether all results are the same for any order of the node's rows."""
+    return all(class_of(one) in UNORDERED or class_of(one) in SAME_ROWS and ignores_order(translator, one)
+               for one in translator.consumers[node._name])
+
+
+def repeats_order(node: Any) -> bool:
+    """Whether Dask's shuffle gives the same order in each run. On disk, rows arrive as their threads finish."""
+    return ((node.shuffle_method or get_default_shuffle_method()) != "disk"
+            or dask.config.get("scheduler", None) in ("sync", "synchronous", "single-threaded"))
+
+
+def shows_order(translator: Translator, node: Any) -> bool:
+    """Whether the program gets the node's rows in their order, and may pair them with another result of the same node."""
+    seen, waiting = set(), list(translator.consumers[node._name])
+    while waiting:
+        if (one := waiting.pop()) is None:
+            return True
+        reorders = (isinstance(one, (ApplyConcatApply, BaseSetIndexSortValues)) and not isinstance(one, Unique)
+                    or class_of(one).startswith(("_groupby.", "tseries.")))
+        if one._name not in seen and not reorders and class_of(one) != "_expr.Head":
+            seen.add(one._name)
+            waiting += translator.consumers[one._name]
+    return False
 
 
 def with_partition_numbers(bounds: tuple[int, ...], lazies: list[Any]) -> list[Any]:
@@ -61,7 +91,7 @@ def hashed(keys: pd.DataFrame, count: int, announced: list[Any]) -> pd.Series:
 
 def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[[], list[Any]], **facts: Any) -> Native:
     """`lazy` has the order that Dask gives one partition. Several follow each other by the hash of their keys."""
-    if not translator.is_optimized or all(class_of(one) in COUNTS for one in translator.consumers[node._name]):
+    if not translator.is_optimized or ignores_order(translator, node):
         facts["order"] = Order.OTHER
         return Native(lazy, None, has_open_numbers=True, **facts)
     if node.npartitions == 1 and not getattr(node, "should_shuffle", False):
