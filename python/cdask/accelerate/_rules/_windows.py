@@ -30,12 +30,18 @@ def cumulative(translator: Translator, node: Any) -> Native:
     return rows.with_columns(getattr(rows.lazy, type(node).__name__.lower())())
 
 
+def with_declared_name(node: Any, meta: Any) -> Any:
+    """Dask's steps with overlapping partitions give a series the name in their `_meta`, which has none after to_datetime()."""
+    is_enforced = options_of(node, "enforce_metadata").get("enforce_metadata", True)
+    return meta.rename(node._meta.name) if meta.ndim == 1 and is_enforced else meta
+
+
 def shifted(translator: Translator, frame: Any, function: Any, periods: int = 1, **options: Any) -> Native:
     need_defaults(options, freq=None)
     need_order(rows := translator.rows(frame))
     need(all(dtype in (np.int64, np.float64) or dtype.kind in "Mm" for dtype in dtypes_of(rows.meta)), OTHER_DTYPES)
     meta = function(meta_nonempty(rows.meta), periods).iloc[:0].set_axis(rows.meta.index)
-    return rows.with_columns(function(rows.lazy, periods), meta=meta)
+    return rows.with_columns(function(rows.lazy, periods), meta=with_declared_name(translator.node, meta))
 
 
 @rule("_expr", "Shift Diff")
@@ -59,4 +65,5 @@ def rolling(translator: Translator, node: Any) -> Native:
     need_defaults({name: value for name, value in options.items() if name not in ("min_periods", "center")})
     rows = numbers_in(translator, node)
     need(isinstance(node.window, int) or rows.index is Index.SAME, OTHER_INDEX)
-    return rows.with_columns(getattr(rows.lazy.rolling(node.window, **options), node.how)())
+    meta = translator.meta() if node._is_blockwise_op else with_declared_name(node, translator.meta())
+    return rows.with_columns(getattr(rows.lazy.rolling(node.window, **options), node.how)(), meta=meta)
