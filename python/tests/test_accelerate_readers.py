@@ -83,6 +83,9 @@ def test_random_options_of_read_csv(tmp_path, seed):
 @pytest.mark.parametrize(("later", "options", "route"), [
     ("a,b\n3,y\n4,y,9\n5,z\n", {"on_bad_lines": "skip"}, "native"), ("a,b\n3,y\n4,y,9\n5,z\n", {"on_bad_lines": "warn"}, "Dask"),
     ("a,b\n3,4,y\n5,6\n7,8\n", {"on_bad_lines": "skip"}, "Dask"), ("a,b,c\n3,y,5\n", {"header": 1}, "Dask"),
+    ("a,b\n0,5,y\n1,7,z\n", {"usecols": ["b"]}, "Dask"), ("a,b\n0,5,y\n1,7\n", {"on_bad_lines": "skip"}, "Dask"),
+    ("a,b\n3,yes\n4,no\n", {"true_values": ["yes"], "false_values": ["no"]}, "Dask"),
+    ("a,b\n3,1'000\n", {"thousands": "'"}, "Dask"),
     ("a,b\n3,007\n4,1.50\n", {}, "Dask"), ("a,b\n" + "3,007\n" * 30 + "4,y\n", {}, "native")])
 def test_a_later_file_with_another_layout(tmp_path, later, options, route):
     for i, text in enumerate(["a,b\n1,x\n", later]):
@@ -143,6 +146,13 @@ JSON_OPTIONS = [{}, {"blocksize": 1000}, {"blocksize": "1MB"}, {"precise_float":
 def test_json_is_native_with_the_floats_of_pandas(tmp_path, options):
     entry = compared(json_reader(tmp_path, random.Random(0), options), len)
     assert entry.route == "native", entry
+
+
+@pytest.mark.parametrize(("values", "route"), [
+    (["1.5", "-0", "-0.0"], "native"), (['"a"', r'"b\uD83D"'], "Dask"), ([r'"\ufffd"', r'"\ud83d\ude00"'], "native")])
+def test_json_values_that_pandas_reads_in_its_own_way(tmp_path, values, route):
+    (tmp_path / "0.json").write_text("".join(f'{{"a": {one}}}\n' for one in values))
+    assert compared(lambda: dd.read_json(tmp_path / "*.json")).route == route
 
 
 @pytest.mark.parametrize("seed", SEEDS)

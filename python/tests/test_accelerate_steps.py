@@ -39,6 +39,7 @@ def program_of(form, folder, source="csv"):
     df[df.y > df.y.quantile(0.75) - 0.5 * (df.y.quantile(0.75) - df.y.quantile(0.25))]
     df.day.map_partitions(pd.to_datetime, meta=("other", "M8[ns]"))
     dd.to_datetime(df.day, utc=True, cache=False, yearfirst=False)
+    dd.to_datetime(df.day).diff(); dd.to_datetime(df.t.dt.strftime("%Y%m%d"))
     df.t.diff(); df.t.shift(-1); df.t.astype("int64"); df.t.dt.date.astype(str); df.t.dt.tz_localize("UTC").dt.tz_localize(None)
     df.t.astype("M8[ns]"); df.t.dt.strftime("%Y-%m-%d").astype("M8[ns]"); df.n.astype(str).astype("int16")
     dd.to_datetime(df.id * 10**7, unit="s"); dd.to_datetime(df.day.where(df.id != 7, "02/30/2024"), errors="coerce")
@@ -94,6 +95,21 @@ def test_to_numeric_has_the_dtype_of_each_partition(tmp_path, cells, has_nullabl
         for made in numbers, strings.map_partitions(pd.to_numeric, errors="coerce").astype("float64"):
             [entry] = compared(lambda made=made: made)
             assert (entry.route == "native") != cells.startswith(("inf", "9")), entry
+
+
+@pytest.mark.parametrize("cells", ["2 Jun 2020|1 May 2020,2 Jun 2020", "20200102|201011,201112",
+                                   "01/02/2020 01:00 AM|01/02/2020 01:00 PM,2020-03-04"])
+@pytest.mark.filterwarnings("ignore:Could not infer format")
+def test_to_datetime_has_the_format_of_each_partition(tmp_path, cells):
+    for i, part in enumerate(cells.split("|")):
+        pd.DataFrame({"v": part.split(",")}).to_csv(tmp_path / f"{i}.csv")
+    compared(lambda: dd.to_datetime(dd.read_csv(tmp_path / "*.csv", dtype=str).v, errors="coerce"))
+
+
+@pytest.mark.parametrize("window", [1, 2])
+def test_a_window_after_to_datetime_has_the_name_that_dask_gives(folder, window):
+    days = dd.to_datetime(SOURCES["pandas"](folder).day).dt.day.astype("int64")
+    assert compared(days.rolling(window).sum)[-1].route == "native"
 
 
 def test_to_numeric_raises_the_error_of_pandas(folder):

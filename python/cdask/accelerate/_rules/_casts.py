@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import re
 from typing import Any
 
 import numpy as np
@@ -20,6 +21,7 @@ from ._arguments import OTHER_DTYPES, need_defaults, options_of
 from ._each_partition import summaries
 
 KEEP_VALUES = ("_expr.Projection", "_expr.Filter", "_expr.DropnaFrame", "_repartition.Repartition")
+AMBIGUOUS = re.compile("%[bB]|%.%")  # "May" is a short and a full name, and digits without separators divide in several ways
 
 
 def with_floats(translator: Translator, made: Native, labels: list[Any]) -> Native:
@@ -135,18 +137,26 @@ def is_first_true(mask: pd.Series) -> bool:
     return bool(mask.iloc[:1].any())
 
 
-def parsed_times(translator: Translator, strings: Any, form: str, coerced: tuple[int, ...] | None = None) -> Any:
-    """`coerced` are the bounds of Dask's partitions, if strings that are no dates become missing."""
+def begins_with_other_format(form: str, dayfirst: bool, strings: pd.Series) -> bool:
+    return any(guess_datetime_format(one, dayfirst) != form for one in strings.iloc[:1])
+
+
+def parsed_times(translator: Translator, strings: Any, form: str, bounds: tuple[int, ...] | None = None, *,
+                 coerces: bool = False, is_guessed: bool = False, dayfirst: bool = False) -> Any:
+    """`coerces`: strings that are no dates become missing. `is_guessed`: pandas looks for a format in each partition."""
     need(form and "%" in form and "%z" not in form.lower(), "such dates may differ in time zone or unit")
     made = of_column(strings, None, False, {"format": form, "errors": "coerce"})  # with no guess: plans cannot restart
     is_odd = made.isna() & strings.notna()
     if "%f" in str(form):
         is_odd |= strings.str.contains(r"[.,]\d{7}", na=False)
-    if translator.occurs(is_odd):
-        need(coerced and not translator.occurs(summaries(strings[is_odd], coerced, functools.partial(is_any_date, form), "bool")),
+    if has_odd := translator.occurs(is_odd):
+        need(coerces and not translator.occurs(summaries(strings[is_odd], bounds, functools.partial(is_any_date, form), "bool")),
              "a value does not fit the date format")
-        need(not translator.occurs(summaries(is_odd[strings.notna()], coerced, is_first_true, "bool")),
+        need(not translator.occurs(summaries(is_odd[strings.notna()], bounds, is_first_true, "bool")),
              "a partition begins with no date, so pandas may give it another format or unit")
+    if is_guessed and (has_odd or AMBIGUOUS.search(form)):
+        differs = summaries(strings.dropna(), bounds, functools.partial(begins_with_other_format, form, dayfirst), "bool")
+        need(not translator.occurs(differs), "a partition has a date format of its own")
     return made
 
 
@@ -164,8 +174,8 @@ def times_of(translator: Translator, frame: Any, **options: Any) -> Native:
         made = dd.to_datetime(made.clip(-limit, limit), unit=unit)
     elif rows.kinds == {"s"}:
         need(rows.bounds or form, "only Dask's tasks give the first date of each partition")
-        form = form or guessed_format(unfiltered(translator, frame), bool(dayfirst))
-        made = parsed_times(translator, made, form, rows.bounds if errors == "coerce" else None)
+        made = parsed_times(translator, made, form or guessed_format(unfiltered(translator, frame), bool(dayfirst)), rows.bounds,
+                            coerces=errors == "coerce", is_guessed=not form, dayfirst=bool(dayfirst))
     if is_utc:
         made = made.dt.tz_convert("UTC") if isinstance(made.dtype, pd.DatetimeTZDtype) else made.dt.tz_localize("UTC")
     return rows.with_columns(made, meta=pd.Series(index=rows.meta.index, dtype=made.dtype, name=rows.meta.name))

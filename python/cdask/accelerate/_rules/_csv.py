@@ -1,6 +1,7 @@
 """read_csv and read_table, with the blocks and dtypes that Dask has chosen."""
 from __future__ import annotations
 
+import functools
 import io
 import re
 import weakref
@@ -16,19 +17,19 @@ from .._declined import need
 from .._dtypes import dtypes_of, has_unknown_categories, is_supported
 from .._translator import Index, Native, Translator, rule
 from ._casts import guessed_format, parsed_times
-from ._csv_options import DATES, check_lines, native_options
+from ._csv_options import DATES, check_lines, literal_pattern, native_options
 from ._each_partition import summaries
 from ._files import selected
-from ._text_files import LITERAL, PEEK_NBYTES, Block, Files, check_cells, is_opaque
+from ._text_files import PEEK_NBYTES, Block, Files, check_cells, is_opaque
 
 PEEK_NROWS = 20
 REQUESTS = 16  # at a time, to a remote file system
 _starts: weakref.WeakKeyDictionary[Any, dict[Any, set[Any]]] = weakref.WeakKeyDictionary()  # by the reader's function
 
 
-def first_rows(call: dict[str, Any], block: Block) -> pd.DataFrame:
+def first_rows(call: dict[str, Any], block: Block, **changes: Any) -> pd.DataFrame:
     """As Dask's task parses them, before it casts them to the dtypes of its sample."""
-    options = {name: value for name, value in call["kwargs"].items() if name not in DATES} | {"nrows": PEEK_NROWS}
+    options = {name: value for name, value in call["kwargs"].items() if name not in DATES} | {"nrows": PEEK_NROWS} | changes
     with block.peek() as file:
         if not block.offset:
             return call["reader"](file, **options)
@@ -42,21 +43,28 @@ def first_rows(call: dict[str, Any], block: Block) -> pd.DataFrame:
     return call["reader"](io.BytesIO(header + data), **options)
 
 
+def has_implicit_index(call: dict[str, Any], block: Block, rows: pd.DataFrame) -> bool:
+    """pandas makes an index of surplus fields. Row numbers look like the default index, unless 0 is read as missing.
+    That is tried only with the options under which the engine accepts such rows."""
+    if call["kwargs"].get("usecols") is not None or call["kwargs"].get("on_bad_lines") == "skip":
+        rows = first_rows(call, block, nrows=1, dtype=object, na_values=[0], na_filter=True)
+    return not (isinstance(rows.index, pd.RangeIndex) and rows.index.equals(pd.RangeIndex(len(rows))))
+
+
 def columns_without_strings(function: Any, block: Block, labels: list[Any]) -> set[Any]:
     """In the first rows of a block. pandas takes the columns of each block from them.   Errors: Declined, it finds others."""
     known, key = _starts.setdefault(function, {}), (block.file.fs.ukey(block.file.path), block.file.path, block.offset)
     if key not in known:
         rows = first_rows(function.keywords, block)
         need(list(rows.columns) == labels, "its files have different headers")
-        need(rows.empty or isinstance(rows.index, pd.RangeIndex) and rows.index.equals(pd.RangeIndex(len(rows))),
-             "its rows have more fields than its header")
+        need(rows.empty or not has_implicit_index(function.keywords, block, rows), "its rows have more fields than its header")
         known[key] = {label for label, dtype in rows.dtypes.items()
                       if dtype.kind != "O" or dtype == "object" and pd.api.types.infer_dtype(rows[label]) != "string"}
     return known[key]
 
 
-def are_all_literals(strings: pd.Series) -> bool:
-    return len(strings) > 0 and all(re.match(LITERAL, one, re.IGNORECASE) for one in strings)
+def are_all_literals(pattern: str, strings: pd.Series) -> bool:
+    return len(strings) > 0 and all(re.match(pattern, one, re.IGNORECASE) for one in strings)
 
 
 def dtype_to_read(column: pd.Series) -> Any:
@@ -99,17 +107,19 @@ def read_csv(translator: Translator, node: Any) -> Native:
     check_lines(translator, files, options, given.get("engine"))
     if given.get("on_bad_lines") == "warn" and not translator.doubts:  # so that a bad line is found before Dask's tasks start
         translator.occurs(lazy[stored[0]].astype(STR).str.len() < 0)
+    literal = literal_pattern(options)
     for label, dtype in zip(labels, dtypes_of(meta), strict=True):
         if has_unknown_categories(dtype):  # pandas infers the type of each block's categories
-            need(not translator.occurs(lazy[label].str.match(LITERAL, case=False, na=False)),
+            need(not translator.occurs(lazy[label].str.match(literal, case=False, na=False)),
                  "categories may be numbers or bools")
         elif dtype.kind == "M":
-            form = given.get("date_format")
+            form, dayfirst = given.get("date_format"), given.get("dayfirst", False)
             form = form.get(label) if isinstance(form, dict) else form
-            lazy[label] = parsed_times(translator, lazy[label], form or guessed_format(lazy[label], given.get("dayfirst", False)))
+            lazy[label] = parsed_times(translator, lazy[label], form or guessed_format(lazy[label], dayfirst), bounds,
+                                       is_guessed=not form, dayfirst=dayfirst)
         elif dtype.kind == "O" and label in unsure:
-            need(not translator.occurs(summaries(lazy[label].dropna(), bounds, are_all_literals, "bool")),
-                 "pandas reads the strings of a block as numbers or bools")
+            is_literal = summaries(lazy[label].dropna(), bounds, functools.partial(are_all_literals, literal), "bool")
+            need(not translator.occurs(is_literal), "pandas reads the strings of a block as numbers or bools")
     made = Native(selected(lazy, meta), bounds, Index.SAME if bounds else Index.OTHER, meta=meta,
                   is_final=any(map(has_unknown_categories, dtypes_of(meta))))
     if call["colname"] and call["colname"] in labels:

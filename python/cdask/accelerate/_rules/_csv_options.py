@@ -50,6 +50,13 @@ def native_options(reader: Any, given: dict[str, Any], labels: list[Any]) -> dic
     return options
 
 
+def literal_pattern(options: dict[str, Any]) -> str:
+    """Matches at least the cells that pandas can take for numbers or bools, if case is ignored."""
+    marks = re.escape(options.get("decimal", "") + options.get("thousands", ""))
+    words = "|".join(map(re.escape, ["true", "false", *options.get("true_values", ()), *options.get("false_values", ())]))
+    return rf"\s*([-+.,\d\se{marks}]+|{words}|[-+]?inf(inity)?)\s*$"
+
+
 def check_lines(translator: Translator, files: Files, options: dict[str, Any], engine: str | None) -> None:
     """The parsers differ in some rare lines, which another pass looks for."""
     is_pattern = len(options["sep"].encode()) > 1 and (options["sep"] != WHITESPACE or engine == "python")

@@ -6,6 +6,7 @@ import collections
 import functools
 import io
 import json
+import operator
 import re
 from collections.abc import Sequence
 from typing import Any
@@ -29,6 +30,7 @@ from ._text_files import Block, Files, check_cells, json_calls
 
 DECIMALS = 15  # pandas ignores further ones
 SCALES = {count: float(f"1e-{count}") for count in range(DECIMALS + 1)}
+LONE_SURROGATE = r"\\ud[89ab]..(?:[^\\]|\\[^u]|\\u[^d]|\\ud[^c-f])"  # as in a text that was cut inside an emoji
 
 
 @functools.cache
@@ -46,7 +48,8 @@ def inexact_floats(translator: Translator, written: Any) -> Any:
     integer, decimals = (mantissa.str.split(".").str[i] for i in range(2))
     decimals = decimals.str[:DECIMALS].fillna("0")
     size = parsed_floats(integer).abs() + parsed_floats(decimals) * decimals.str.len().map(SCALES)
-    floats = size.mask(written.str.startswith("-", na=False), -size) * 10.0 ** parsed_floats(exponent).fillna(0)
+    is_negative = written.str.startswith("-", na=False) & (written != "-0")  # which is an integer
+    floats = size.mask(is_negative, -size) * 10.0 ** parsed_floats(exponent).fillna(0)
     need(not translator.occurs(floats.isna() & written.notna()), "a column of floats has other values")
     return floats
 
@@ -83,6 +86,13 @@ def check_quotes(translator: Translator, files: Files, floats: list[str], string
         need(not translator.occurs(files.lines().str.contains("|".join(odd))), "a column has both strings and other values")
 
 
+def check_surrogates(translator: Translator, files: Files, columns: list[Any]) -> None:
+    """pandas drops half a pair, where the engine puts a replacement character."""
+    masks = [one.str.contains("\ufffd", regex=False, na=False) for one in columns]
+    if masks and translator.occurs(functools.reduce(operator.or_, masks)):
+        need(not translator.occurs(files.lines().str.contains(LONE_SURROGATE, case=False)), "a string has half a surrogate pair")
+
+
 def opened(files: Files, blocksize: int | None, dtypes: dict[str, Any], labels: list[str]) -> Any:
     """The engine looks beyond its sample only if that lacks a column."""
     read = functools.partial(dd.read_json, files.urls, blocksize=blocksize, dtype=dtypes, **files.options)
@@ -113,6 +123,7 @@ def read_json(translator: Translator, node: Any) -> Native:
 
     check_cells(translator, lazy := selected(lazy, meta))
     check_quotes(translator, files, inexact, strings)
+    check_surrogates(translator, files, [lazy[label] for label in strings])
     lazy = lazy._assigned({label: inexact_floats(translator, lazy[label]) for label in inexact})
     for label in floats:
         need(not translator.occurs(partitions_without(lazy[label] % 1 != 0, bounds)), "pandas makes integers of a block's floats")

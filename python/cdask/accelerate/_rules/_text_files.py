@@ -20,7 +20,6 @@ from .._translator import Translator, class_of
 from ._files import located
 
 PEEK_NBYTES = 1 << 16
-LITERAL = r"\s*([-+.,\d\se]+|true|false|[-+]?inf(inity)?)\s*$"
 
 
 class Block(NamedTuple):
