@@ -17,7 +17,6 @@ from dask.dataframe.io.json import read_json_file
 
 from ... import dataframe as dd
 from ..._support._pandas_versions import STR
-from ...dataframe._formats._json import LEAST_CHECKED_SAMPLE
 from .._declined import need
 from .._dtypes import check_source
 from .._translator import Index, Native, Translator, class_of, rule
@@ -28,6 +27,7 @@ from ._files import selected
 from ._numbers import parsed_floats
 from ._text_files import Block, Files, check_cells, json_calls
 
+SMALL_SAMPLE = 2**16  # below 1 MiB, the engine checks no further lines
 DECIMALS = 15  # pandas ignores further ones
 SCALES = {count: float(f"1e-{count}") for count in range(DECIMALS + 1)}
 LONE_SURROGATE = r"\\ud[89ab]..(?:[^\\]|\\[^u]|\\u[^d]|\\ud[^c-f])"  # as in a text that was cut inside an emoji
@@ -96,7 +96,7 @@ def check_surrogates(translator: Translator, files: Files, columns: list[Any]) -
 def opened(files: Files, blocksize: int | None, dtypes: dict[str, Any], labels: list[str]) -> Any:
     """The engine looks beyond its sample only if that lacks a column."""
     read = functools.partial(dd.read_json, files.urls, blocksize=blocksize, dtype=dtypes, **files.options)
-    lazy = read(sample=LEAST_CHECKED_SAMPLE // 16)
+    lazy = read(sample=SMALL_SAMPLE)
     lazy = lazy if list(lazy.columns) == labels else read()
     need(list(lazy.columns) == labels, "cdask would give other columns")
     return lazy
