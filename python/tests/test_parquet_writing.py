@@ -61,6 +61,14 @@ def test_statistics(tmp_path: Path) -> None:
     assert known[0][1].null_count == 1
 
 
+def test_statistics_of_bools(tmp_path: Path) -> None:
+    frame = pd.DataFrame({"b": pd.array([True, None, False, False, True, False])})
+    dd.from_pandas(frame, npartitions=1).to_parquet(tmp_path, row_group_size=2)
+    metadata = pq.read_metadata(tmp_path / "part.0.parquet")
+    known = [metadata.row_group(i).column(0).statistics for i in range(3)]
+    assert [(one.min, one.max) for one in known] == [(True, True), (False, False), (False, True)]
+
+
 def test_names(tmp_path: Path) -> None:
     """append=True numbers files on, overwrite=True replaces a folder that may be read meanwhile, names may be one's own."""
     frame = pd.DataFrame({"a": range(10)})

@@ -81,7 +81,7 @@ void parquet_put_logical_type(struct thrift_out *out, dk_type type);
 /* The least and greatest of some values, as they lie in the file. */
 struct parquet_bounds {
     bool are_known;
-    /* Only a table's log gets them: they are of bools, or one was cut after BOUND_NBYTES_MAX. */
+    /* No page index gets them: they are of bools, or one was cut after BOUND_NBYTES_MAX. */
     bool are_for_log;
     size_t nleast;
     size_t ngreatest;

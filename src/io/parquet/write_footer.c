@@ -116,7 +116,9 @@ static void put_statistics(struct thrift_out *out, const struct parquet_out_colu
 {
     thrift_begin(out, 12);
     thrift_put_int(out, 3, THRIFT_I64, chunk->nmissing);
-    if (chunk->bounds.are_known && !chunk->bounds.are_for_log) {
+    /* Dask's filters skip a file of several groups if none of them has bounds. */
+    bool are_exact = !chunk->bounds.are_for_log || column->values->type == DK_BOOL;
+    if (chunk->bounds.are_known && are_exact) {
         thrift_put_binary(out, 5, chunk->bounds.greatest, chunk->bounds.ngreatest);
         thrift_put_binary(out, 6, chunk->bounds.least, chunk->bounds.nleast);
         thrift_put_bool(out, 7, true); /* both are exact: long strings get no bounds */
