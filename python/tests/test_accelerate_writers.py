@@ -82,6 +82,18 @@ def test_pyarrow_writes_what_the_engine_would_store_otherwise(tmp_path, rows):
     assert ours == dasks
 
 
+@pytest.mark.parametrize("values", [[True, False] * 2, ["b", "a" * 65] * 2, pd.Categorical(["b", "a" * 65] * 2)])
+def test_the_filters_of_dask_find_the_rows_of_several_groups(tmp_path, values):
+    with accelerated():
+        dd.from_pandas(pd.DataFrame({"a": values}), npartitions=1).to_parquet(tmp_path, row_group_size=2)
+    assert dd.read_parquet(tmp_path, filters=[("a", "==", values[0])]).compute().index.tolist() == [0, 2]
+
+
+def test_a_repeated_hive_key_drops_no_other_column(tmp_path):
+    df = dd.from_pandas(pd.DataFrame({"k": [1], "a": 2, "b": 3}), npartitions=1)
+    check(lambda to: df.to_parquet(to, partition_on=["k", "k"]), tmp_path)
+
+
 def csv_of(part, options):
     (encoded := _encoding.encoded_csv(part, options)).to_csv(file := io.StringIO(newline=""), **options)
     assert file.getvalue() == part.to_csv(**options)

@@ -110,12 +110,17 @@ def fits_parquet(field: pa.Field) -> bool:
         or pa.types.is_timestamp(kind) or kind in (pa.bool_(), pa.float32(), pa.float64())))
 
 
-def native_parquet(table: pa.Table, index: list[str], compression: str | None, row_group_size: int | None) -> pa.Buffer:
+def has_long_strings(array: pa.Array) -> bool:
+    values = array.dictionary if pa.types.is_dictionary(array.type) else array
+    return is_string(values.type) and (pc.max(pc.binary_length(values)).as_py() or 0) > BOUND_NBYTES_MAX
+
+
+def native_parquet(table: pa.Table, compression: str | None, row_group_size: int | None) -> pa.Buffer:
     """Errors: Declined."""
     need(len(table) and table.num_columns and all(map(fits_parquet, table.schema)), "pyarrow stores these types")
     need(not any(map(has_nans, table.columns)), "the engine takes NaN for missing")
-    need(all((pc.max(pc.binary_length(table[name])).as_py() or 0) <= BOUND_NBYTES_MAX
-             for name in index if is_string(table[name].type)), "Dask finds divisions in the statistics")
+    need(not any(has_long_strings(chunk) for column in table.columns for chunk in column.chunks),
+         "Dask's filters and divisions need their statistics")
     metadata = [*itertools.chain(*table.schema.metadata.items()), b"ARROW:schema", base64.b64encode(table.schema.serialize())]
     need(not any(b"\0" in one for one in metadata), "the engine's metadata are C strings")
     [batch] = table.replace_schema_metadata().combine_chunks().to_batches()
@@ -123,9 +128,9 @@ def native_parquet(table: pa.Table, index: list[str], compression: str | None, r
                       group_rows=row_group_size or GROUP_ROWS)
 
 
-def parquet_bytes(table: pa.Table, index: list[str], **options: Any) -> pa.Buffer:
+def parquet_bytes(table: pa.Table, **options: Any) -> pa.Buffer:
     try:
-        return native_parquet(table, index, **options)
+        return native_parquet(table, **options)
     except Exception:
         file = pa.BufferOutputStream()
     pq.write_table(table, file, **options)
@@ -134,7 +139,7 @@ def parquet_bytes(table: pa.Table, index: list[str], **options: Any) -> pa.Buffe
 
 def hive_groups(part: pd.DataFrame, table: pa.Table, keys: list[str], has_index: bool) -> Iterator[tuple[list[str], pa.Table]]:
     """The folders and rows of each file. pandas' groups decide how a key is spelled, and which empty files there are."""
-    table = table.drop_columns(keys)
+    table = table.select([name for name in table.column_names if name not in keys])
     schema = pa.Table.from_pandas(part.iloc[:0], table.schema, preserve_index=has_index, nthreads=1).schema
     table = table.replace_schema_metadata(schema.metadata)
     by = [part[key].reset_index(drop=True) for key in keys]
@@ -155,7 +160,7 @@ def write_parquet(part: Any, path: str, fs: Any, filename: str, partition_on: li
     table = table.replace_schema_metadata({**table.schema.metadata, **(options["custom_metadata"] or {})})
     footers = []
     for folders, rows in hive_groups(part, table, partition_on, bool(index)) if partition_on else [([], table)]:
-        data = parquet_bytes(rows, index, compression=options["compression"], row_group_size=options.get("row_group_size"))
+        data = parquet_bytes(rows, compression=options["compression"], row_group_size=options.get("row_group_size"))
         if folders:
             fs.mkdirs(fs.sep.join([path, *folders]), exist_ok=True)
         with fs.open(fs.sep.join([path, *folders, filename]), "wb") as file:
