@@ -68,6 +68,14 @@ def test_features_and_labels_of_a_join_pair_up(folder, method):
         assert_same(both[["id"]].compute().id, both.id.map_partitions(lambda part: part).compute())
 
 
+@pytest.mark.parametrize("count", [1, 2])
+def test_an_outer_join_has_nat_where_pandas_sorts_it(count):
+    df = dd.from_pandas(pd.DataFrame({"t": pd.to_datetime([None, *range(9)], unit="D"), "v": range(10)}), npartitions=count)
+    with accelerated():
+        found = computed(lambda: df.merge(df, on="t", how="outer"))
+    assert_same(found, computed(lambda: df.merge(df, on="t", how="outer")))
+
+
 def test_a_sort_has_the_ties_of_a_shuffle_that_repeats(folder):
     with accelerated():
         found = computed(lambda: built("df.sort_values('k')", folder))

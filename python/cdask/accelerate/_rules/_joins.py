@@ -51,6 +51,10 @@ def merge(translator: Translator, node: Any) -> Native:
     need(not node.left_index and (not node.right_index or how in ("inner", "left")), "it aligns the indexes")
     for own, other in zip(key_dtypes(left, node.left_on, False), key_dtypes(right, node.right_on, node.right_index), strict=True):
         need(own == other or own.kind == "i" == other.kind and how in ("inner", "leftsemi"), "its keys differ in dtype")
+    if how == "outer" and shows_order(translator, node):
+        times = [side.lazy[label] for side, labels in ((left, node.left_on), (right, node.right_on)) for label in listed(labels)
+                 if side.meta[label].dtype.kind in "Mm"]
+        need(not any(map(translator.has_nulls, times)), "pandas sorts NaT before the other keys")
     options = {"how": how, **options_of(node, "left_on", "right_on", "right_index", "suffixes")}
     if class_of(node) == "_merge.HashJoinP2P" or (
             class_of(node) == "_merge.BlockwiseMerge" and node.left.npartitions == node.right.npartitions > 1):
