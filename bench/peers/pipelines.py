@@ -42,7 +42,7 @@ def deduplicate(data: Path, out: Path) -> None:
 
 def function(data: Path, out: Path) -> None:
     def with_initials(part: pd.DataFrame) -> pd.DataFrame:
-        return part.assign(initials=["".join(word[0] for word in text.split()) for text in part.o_comment])
+        return part.assign(initials=["".join(word[0] for word in text.split()) for text in part.o_comment.fillna("")])
     dd.read_csv(data / "orders/*.csv").map_partitions(with_initials).to_csv(out / "*.csv", index=False)
 
 
