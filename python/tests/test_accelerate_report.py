@@ -1,6 +1,7 @@
 """cdask.accelerate says when it is off, what each obstacle costs, and how a result differs from Dask's."""
 import itertools
 import re
+import sys
 import types
 
 import numpy as np
@@ -40,6 +41,13 @@ def test_one_line_names_another_dask(monkeypatch, capsys, version, remedy):
     assert [dask.delayed(abs)(-i).compute() for i in range(2)] == [0, 1]
     [line] = capsys.readouterr().err.splitlines()
     assert line.startswith(f"cdask: acceleration is off: Dask {version}") and remedy in line
+
+
+def test_one_line_names_a_failed_import(monkeypatch, capsys):
+    monkeypatch.setitem(sys.modules, "cdask.accelerate._plan", None)
+    accelerate.install()
+    assert dd.from_dict({"a": [1, 2]}, npartitions=1).a.sum().compute() == 3
+    assert capsys.readouterr().err.startswith("cdask: acceleration of dataframes is off: import of")
 
 
 def test_a_setting_tries_an_untested_dask(monkeypatch, capsys, path):

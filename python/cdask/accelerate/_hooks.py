@@ -13,7 +13,7 @@ from typing import Any
 from .._support import _forked, _patches
 from .._support._after_import import after_import, if_dask_is_supported
 from ._declined import need, reason_of
-from ._report import Entry, Report, say
+from ._report import Entry, Report, need_at_all, say
 
 _report: Report | None = None  # None: it is not installed
 _wrapped: dict[_patches.Internal, Any] = {}
@@ -47,7 +47,10 @@ def plan_of(entry: Entry, collections: Sequence[Any], options: dict[str, Any]) -
     with attempt(entry):
         need(all(map(is_frame, collections)), "not all of the collections are dataframes")
         need(all(type(one).__module__.startswith("dask.") for one in collections), "it is another library's subclass")
-        from ._plan import Plan
+        try:
+            from ._plan import Plan
+        except ImportError as problem:  # a newer Dask may have moved a private name
+            need_at_all(False, f"{problem}; upgrade cdask", "acceleration of dataframes")
         from ._schedulers import place_of
         return Plan(collections, place_of(collections, options), entry)
     return None
