@@ -69,6 +69,17 @@ def test_statistics_of_bools(tmp_path: Path) -> None:
     assert [(one.min, one.max) for one in known] == [(True, True), (False, False), (False, True)]
 
 
+@pytest.mark.parametrize("prefix", ["a" * 63, "a" * 99, "é" * 50, "a" + "¿" * 50, "語" * 30, "a" + "😀" * 20, "a" + "\x7f" * 70])
+def test_statistics_of_long_strings(tmp_path: Path, prefix: str) -> None:
+    """Dask's filters find no row in a file of several groups without bounds."""
+    values = [prefix + "1", prefix + "22", "A", prefix + "33"]
+    dd.from_dict({"s": values}, npartitions=1).to_parquet(tmp_path, row_group_size=2)
+    for value in values:
+        for library in dd, dask.dataframe:
+            assert library.read_parquet(tmp_path, filters=[("s", "==", value)]).s.compute().tolist() == [value]
+    assert dd.read_parquet(tmp_path).s.max().compute() == max(values)
+
+
 def test_names(tmp_path: Path) -> None:
     """append=True numbers files on, overwrite=True replaces a folder that may be read meanwhile, names may be one's own."""
     frame = pd.DataFrame({"a": range(10)})

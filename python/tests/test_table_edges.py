@@ -187,7 +187,8 @@ def test_cut_bounds_skip_files_and_lose_no_row(tmp_path):
                 assert len(df[df[name] == value]) == 1 and skipped(df[df.both > "y"]) == 1, name
     assert '"true":true' in logged(tmp_path / "d", "add")[0]["stats"].partition("maxValues")[0]
     stored = pq.read_metadata(next(tmp_path.glob("d/*.parquet"))).row_group(0)
-    assert not stored.column(rows.column_names.index("long")).statistics.has_min_max  # a footer calls its bounds exact
+    known = stored.column(rows.column_names.index("long")).statistics
+    assert all(known.min <= value <= known.max for value in rows["long"].drop_null().to_pylist())
 
 
 # ---- Delta Lake ----

@@ -24,7 +24,7 @@ from ._declined import need
 
 CSV_CHUNK_CELLS = 100_000  # pandas formats so many at a time, and chooses the precision of timestamps for each chunk
 GROUP_ROWS = 1 << 20  # pyarrow's default
-BOUND_NBYTES_MAX = 64  # the engine writes no statistics of longer strings
+BOUND_NBYTES_MAX = 64  # the engine writes no exact statistics of longer strings
 
 
 def file_bytes(batch: pa.RecordBatch, **options: Any) -> pa.Buffer:

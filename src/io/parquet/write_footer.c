@@ -111,18 +111,54 @@ static void put_schema(struct thrift_out *out, const struct parquet_out_column *
 
 /* ---- groups ---- */
 
+static bool continues_character(char byte)
+{
+    return ((uint8_t)byte & 0xC0) == 0x80;
+}
+
+/* The length of a string without its last character, if that may have been cut. */
+static size_t whole_characters(const char *bytes, size_t nbytes)
+{
+    if (nbytes < BOUND_NBYTES_MAX)
+        return nbytes;
+    nbytes--;
+    while (nbytes && continues_character(bytes[nbytes]))
+        nbytes--;
+    return nbytes;
+}
+
+/* Turns the prefixes of long strings into bounds that are valid UTF-8 if the strings are. False: no
+ * character of the greatest can be incremented. */
+static bool enclose_prefixes(struct parquet_bounds *bounds)
+{
+    bounds->nleast = whole_characters(bounds->least, bounds->nleast);
+    if (bounds->ngreatest < BOUND_NBYTES_MAX)
+        return true;
+    for (size_t end = BOUND_NBYTES_MAX - 1; end > 0; end--) {
+        uint8_t last = (uint8_t)bounds->greatest[end - 1];
+        if (!continues_character(bounds->greatest[end]) && last != 0x7F && last < 0xBF) {
+            bounds->greatest[end - 1] = (char)(last + 1);
+            bounds->ngreatest = end;
+            return true;
+        }
+    }
+    return false;
+}
+
 static void put_statistics(struct thrift_out *out, const struct parquet_out_column *column,
                            const struct parquet_out_chunk *chunk)
 {
     thrift_begin(out, 12);
     thrift_put_int(out, 3, THRIFT_I64, chunk->nmissing);
     /* Dask's filters skip a file of several groups if none of them has bounds. */
-    bool are_exact = !chunk->bounds.are_for_log || column->values->type == DK_BOOL;
-    if (chunk->bounds.are_known && are_exact) {
-        thrift_put_binary(out, 5, chunk->bounds.greatest, chunk->bounds.ngreatest);
-        thrift_put_binary(out, 6, chunk->bounds.least, chunk->bounds.nleast);
-        thrift_put_bool(out, 7, true); /* both are exact: long strings get no bounds */
-        thrift_put_bool(out, 8, true);
+    struct parquet_bounds bounds = chunk->bounds;
+    bool are_exact = !bounds.are_for_log || column->values->type == DK_BOOL;
+    bool may_be_cut = !column->nested && column->storage.physical == PARQUET_BYTES;
+    if (bounds.are_known && (are_exact || (may_be_cut && enclose_prefixes(&bounds)))) {
+        thrift_put_binary(out, 5, bounds.greatest, bounds.ngreatest);
+        thrift_put_binary(out, 6, bounds.least, bounds.nleast);
+        thrift_put_bool(out, 7, are_exact);
+        thrift_put_bool(out, 8, are_exact);
     }
     if (type_is_float(column->values->type))
         thrift_put_int(out, 9, THRIFT_I64, 0); /* nan_count: NaN is written as null */
