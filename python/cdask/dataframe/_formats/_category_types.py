@@ -1,4 +1,4 @@
-"""Formats that store categories of numbers, bools and times as plain values. A partition without any category does not show
+"""Parquet stores categories of numbers, bools and times as plain values. A partition without any category does not show
 their type, so it comes from the whole column."""
 from __future__ import annotations
 
@@ -42,10 +42,6 @@ def has_one_type(column: Any) -> bool:
         return False
 
 
-def categoricals_of(rows: Any, has_index: bool) -> list[Any]:
-    return [*categorical_columns(rows), *filter(is_category, levels_of(rows) if has_index else ())]
-
-
 def with_values(rows: Any, has_index: bool, is_chosen: Callable[[Any], bool]) -> Any:
     """The chosen categorical columns and index levels become their values."""
     if columns := {column.name: as_values(column) for column in categorical_columns(rows) if is_chosen(column)}:
@@ -69,17 +65,3 @@ def typed_for_parquet(rows: Any, has_index: bool, others: Collection[Any]) -> tu
 
     rows = with_values(rows, has_index and _abi.dk_frame_index_nlevels(rows._frame) == 1, is_chosen)
     return rows, is_open
-
-
-def typed_for_sql(rows: Any, has_index: bool, others: Collection[Any]) -> tuple[Any, bool]:
-    """pandas would create a TEXT column for any categories. Returns the rows, and whether a function's results have yet to show
-    such a type. The columns `others` have a type already."""
-    def is_chosen(column: Any) -> bool:
-        if column.name in others or is_typed_by_function(column):
-            return False
-        if (categories := categories_like(column)).dtype.name.lower() == "uint64":  # which no type of integers in SQL holds
-            return False
-        return has_encoded_categories(column) and has_one_type(column) or categories.inferred_type in ("decimal", "time", "bytes")
-
-    is_open = any(column.name not in others and is_typed_by_function(column) for column in categoricals_of(rows, has_index))
-    return with_values(rows, has_index, is_chosen), is_open

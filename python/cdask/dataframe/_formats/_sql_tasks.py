@@ -44,9 +44,6 @@ class Progress:
     attempt: int = 0
     held: Any = None
 
-    def rows(self) -> pd.DataFrame:
-        return pd.read_pickle(self.held) if isinstance(self.held, Path) else self.held
-
 
 class TableWriter:
     """`must_wait`: an existing table must not change before all partitions are computed. `is_lazy`: the user gets the last
@@ -173,7 +170,7 @@ class TableWriter:
             target.copy_staged(connection, self.staging, name, [one.attempt for one in written], nrows)
             return
         for one in written:
-            target.insert(connection, name, one.rows())
+            target.insert(connection, name, pd.read_pickle(one.held) if isinstance(one.held, Path) else one.held)
         if name == self.successor and nrows and not target.count(connection, name):
             raise RuntimeError(f"to_sql: the method inserted no rows, so {target.name!r} was not replaced: it has to insert into "
                                "the table that it is given")

@@ -17,9 +17,7 @@ from ..._conversion._pandas_schema import types_with_labels
 from ...delayed import delayed
 from .._expression._collections import Collection
 from .._types._arrow_backed import with_plain_times
-from ._category_types import typed_for_sql
 from ._database import Database, sqlalchemy
-from ._sql_categories import CategoryWriter
 from ._sql_target import Target
 from ._sql_tasks import TableWriter
 
@@ -82,25 +80,6 @@ def may_read_database(rows: Any) -> bool:
     return not all(function.startswith(b"frame.") for function, _, _ in steps_of(rows))
 
 
-def lazy_write(writer: TableWriter, rows: Any, parallel: bool) -> Any:
-    steps = [delayed(writer.prepare)(*_replay.history(writer)[:-1])]
-    for number, part in enumerate(rows.partitions):
-        steps.append(delayed(writer.write_partition)(part, number, steps[0 if parallel else -1]))
-    return delayed(writer.finish, name="cdask.commit-sql")(*steps[1:])
-
-
-def lazy_write_of_categories(writer: TableWriter, rows: Any, parallel: bool) -> Any:
-    tasks, before = CategoryWriter(writer, _replay.history(writer)[:-1], sql_type), 0 if parallel else -1
-    parts, summaries = [], list[Any]()
-    for number, part in enumerate(rows.partitions):
-        parts.append(delayed(tasks.write_or_hold)(part, number, summaries[before] if number else None))
-        summaries.append(delayed(tasks.summary)(parts[-1]))
-    steps = [delayed(tasks.prepare)(*summaries)]
-    for number, part in enumerate(parts):
-        steps.append(delayed(tasks.write_held)(part, number, steps[0], steps[before]))
-    return delayed(tasks.finish, name="cdask.commit-sql")(*steps)
-
-
 class SqlWriting(Collection):
     """The method of DataFrame and Series that writes a table of a database."""
 
@@ -140,9 +119,6 @@ class SqlWriting(Collection):
         Decimals are written as NUMERIC with the same precision and scale. Nanoseconds, and decimals that the database would
         round, are an error unless `dtype` names the column.
 
-        Categoricals are written as their values. If only your function's results show their type, and its first partition has
-        no strings, all partitions are computed before the first is written.
-
         There is no staging table if the user may not create tables, or if `method` is a function. All partitions then wait for
         the last transaction: in temporary files, or on a cluster in memory. The exception is an append whose rows are computed
         without calling Python. It goes directly into the table.
@@ -153,15 +129,17 @@ class SqlWriting(Collection):
         """
         if if_exists not in ("fail", "replace", "append", "delete_rows"):
             raise ValueError(f"{if_exists!r} is not valid for if_exists")
-        rows, has_open_types = typed_for_sql(self, index, dict(dtype) if pd.api.types.is_dict_like(dtype) else ())
-        rows = with_plain_times(rows)
+        rows = with_plain_times(self)
         example = example_of(rows.to_frame() if rows.ndim == 1 else rows)
         given = given_types(example, dtype)
         options = {"index": index, "index_label": index_label, "dtype": sql_types(example, types_with_labels(rows)) | given}
         target = Target(name, schema, example.iloc[:0], options, chunksize, method, set(given))
         must_wait = if_exists != "append" or _replay.is_recording() or may_read_database(rows)
         writer = TableWriter(Database("to_sql", uri, engine_kwargs), target, if_exists, must_wait, is_lazy=not compute)
-        written = (lazy_write_of_categories if has_open_types else lazy_write)(writer, rows, parallel)
+        steps = [delayed(writer.prepare)(*_replay.history(writer)[:-1])]
+        for number, part in enumerate(rows.partitions):
+            steps.append(delayed(writer.write_partition)(part, number, steps[0 if parallel else -1]))
+        written = delayed(writer.finish, name="cdask.commit-sql")(*steps[1:])
         if not compute:
             return written
         try:
