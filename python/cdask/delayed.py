@@ -81,7 +81,7 @@ def as_lazy(thing):
     return lazy_of_future(thing) if is_dask_future(thing) else argument_of(thing)
 
 
-def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
+def make(function, args, kwargs=None, name=None, nout=None, traverse=True, site=None):
     """Makes the Delayed of one call."""
     lazies = []
     if traverse:
@@ -92,7 +92,7 @@ def make(function, args, kwargs=None, name=None, nout=None, traverse=True):
     if lazies and _replay.needs_record(lazies):
         site = None if _is_pure(function) else os.urandom(8)
         return _replay.recorded(functools.partial(_call_of, function, args, kwargs, name, nout, annotations_of_call(), site))(lazies)
-    return _call_of(function, args, kwargs, name, nout, annotations_of_call(), None, lazies)
+    return _call_of(function, args, kwargs, name, nout, annotations_of_call(), site, lazies)
 
 
 def _call_of(function, args, kwargs, name, nout, asked, site, lazies):
