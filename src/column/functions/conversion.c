@@ -458,6 +458,7 @@ const struct column_function conversion_functions[] = {
      .rule = words_rule,
      .kernel = category_index_kernel},
     {.name = "joined_index",
+     .parameters = "other",
      .help = "The row key of either side of an outer join; two that differ are an error.",
      .least = 2,
      .most = 2,
