@@ -209,13 +209,14 @@ def test_written_types(tmp_path):
 
 
 def test_written_statistics(tmp_path):
-    """Bounds are exact and never NaN, zeros are widened to both signs, and all counts are there."""
+    """Bounds are never NaN and say whether they are exact, zeros are widened to both signs, and all counts are there."""
     frame = pd.DataFrame({"zeros": [np.nan, 0.0, 0.0], "nans": np.nan, "long": ["a" * 100, "b", None], "none": pd.NA})
     path = write_frame(tmp_path, frame.astype({"none": STR}))
     zeros, nans, long, none = read_footer(path)[4][0][1]
     assert zeros[3][12] == {NULL_COUNT: 1, MIN_VALUE: plain("real", -0.0), MAX_VALUE: plain("real", 0.0), IS_MAX_EXACT: True,
                             IS_MIN_EXACT: True, NAN_COUNT: 0}
-    assert (nans[3][12], long[3][12], none[3][12]) == ({NULL_COUNT: 3, NAN_COUNT: 0}, {NULL_COUNT: 1}, {NULL_COUNT: 3})
+    assert (nans[3][12], none[3][12]) == ({NULL_COUNT: 3, NAN_COUNT: 0}, {NULL_COUNT: 3})
+    assert long[3][12] == {NULL_COUNT: 1, MIN_VALUE: b"a" * 63, MAX_VALUE: b"b", IS_MAX_EXACT: False, IS_MIN_EXACT: False}
     assert column_index(path, zeros) == {1: [False], 2: [plain("real", -0.0)], 3: [plain("real", 0.0)], 4: 0, 5: [1]}
     assert column_index(path, nans) == {1: [True], 2: [b""], 3: [b""], 4: 0, 5: [3]}
     assert 6 not in long
