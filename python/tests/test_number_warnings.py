@@ -1,5 +1,6 @@
 """One warning names each column whose numbers have another type around a function than in pandas."""
 import contextlib
+import queue
 import re
 import warnings
 
@@ -105,6 +106,17 @@ def test_meta_that_changes_no_number():
         df.map_partitions(lambda part: part.astype({"shop": "int8", "price": "float32"}), meta=df).compute()
         df.shop.map_partitions(lambda part: part.shift(), meta=df.shop).compute()
         df.price.map(lambda price: 0 if price < 3 else price, meta=df.price).compute()
+
+
+def test_a_cluster_of_dask_inside_the_process_warns():
+    distributed, shown = pytest.importorskip("distributed"), queue.SimpleQueue()
+    with distributed.Client(n_workers=1, processes=False, dashboard_address=None), warnings.catch_warnings():
+        warnings.filterwarnings("always", "meta converts")
+        warnings.showwarning = lambda message, *_: shown.put(str(message))
+        assert sales().map_partitions(lambda part: part.astype("int64"), meta=SALES).price.sum().compute() == 21
+        while "meta converts" not in (text := shown.get(timeout=120)):
+            pass
+    assert "column 'price'" in text
 
 
 @pytest.mark.parametrize("scheduler", ["sync", "threads", "processes", "cluster"])

@@ -91,8 +91,10 @@ def warn_once(warning: _single_warnings.SingleWarning) -> None:
     if not _tasks.running():
         _single_warnings.show(warning)
     elif _single_warnings.is_first(f"sent {warning.key}"):  # the client may be in this process, too
-        _tell("warn", {"message": pickle.dumps(warning.text), "category": pickle.dumps(UserWarning),
-                       "key_of_warning": warning.key})
+        worker = _tasks._dasks_worker()  # whose scheduler may have a protocol or certificates that cdask's client lacks
+        tell = worker.log_event if type(worker).__module__.startswith("distributed.") else _tell
+        tell("warn", {"message": pickle.dumps(warning.text), "category": pickle.dumps(UserWarning),
+                      "key_of_warning": warning.key})
 
 
 # At the client
