@@ -1,7 +1,7 @@
 """Writes that fill only a part of a stored chunk of a Zarr array. No rechunking separates two of them, and neither may know of
 the other, so each task locks such chunks by name while it writes.
 
-Workers may not have cdask. This module is therefore pickled by value, keeps no state and imports nothing of the package.
+Workers may not have cdask. This module is therefore pickled by value, keeps no state and needs no code of the package.
 """
 from __future__ import annotations
 
@@ -10,11 +10,12 @@ import fcntl
 import importlib
 import numbers
 import os
-import pickle
 import sys
 import zlib
 from collections.abc import Iterator
 from typing import Any
+
+from .._serializing._pickling import plain_unpickled
 
 NLOCKS = 61  # of an array, which bounds the open files. A prime spreads the chunks along any axis over all of them.
 
@@ -159,4 +160,4 @@ class Sharing:
         import cloudpickle
         if module := sys.modules.get(__name__):
             cloudpickle.register_pickle_by_value(module)
-        return pickle.loads, (cloudpickle.dumps(SharedArray),)
+        return plain_unpickled, (cloudpickle.dumps(SharedArray),)  # which imports no package that Dask has not

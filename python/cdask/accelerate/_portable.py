@@ -1,6 +1,7 @@
 """Functions of cdask's inside Dask's graphs."""
 from __future__ import annotations
 
+import importlib
 import pickle
 from collections.abc import Callable
 from typing import Any
@@ -11,5 +12,6 @@ def portable(function: Callable[..., Any]) -> Callable[..., Any]:
     pickled = pickle.dumps(function)
 
     def call(*args: Any, **kwargs: Any) -> Any:
-        return pickle.loads(pickled)(*args, **kwargs)
+        importlib.import_module("cdask")  # Python would not wait for another thread that is importing the package
+        return importlib.import_module("cdask._serializing._pickling").unpickled(pickled)(*args, **kwargs)
     return call
