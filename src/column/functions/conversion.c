@@ -109,6 +109,22 @@ static dk_status parse_kernel(const struct column_function *function,
     return DK_OK;
 }
 
+static dk_status parse_ujson_kernel(const struct column_function *function,
+                                    const struct view *const *inputs, int32_t ninputs,
+                                    struct vec *out, dk_error *err)
+{
+    (void)function, (void)ninputs;
+    const struct view *in = inputs[0];
+    if (vec_reset(out, in->nrows) != DK_OK)
+        return error_nomem(err);
+    for (int64_t row = 0; row < in->nrows; row++) {
+        struct word string = view_is_null(in, row) ? (struct word){0} : word_at(in, row);
+        if (!number_parse_ujson(string.bytes, string.nbytes, (double *)out->data + row))
+            set_missing_number(out, row);
+    }
+    return DK_OK;
+}
+
 static dk_status to_numeric_rule(struct function_use *use, dk_error *err)
 {
     use->type = type_wanted(&use->inputs[1]);
@@ -467,6 +483,14 @@ const struct column_function conversion_functions[] = {
      .most = 1,
      .rule = parse_rule,
      .kernel = parse_kernel},
+    {.name = "parse_ujson_float",
+     .fails = FAILS_NEVER,
+     .op = DK_FLOAT64,
+     .help = "A number of JSON as pandas rounds it by default; missing for any other string.",
+     .least = 1,
+     .most = 1,
+     .rule = parse_rule,
+     .kernel = parse_ujson_kernel},
     {.name = "to_numeric",
      .id = FUNCTION_TO_NUMERIC,
      .fails = FAILS_UNLESS_COERCED,

@@ -142,6 +142,7 @@ static dk_status parsed(dk_context *dk, struct trial *trial)
     const dk_frame inputs[] = {dk_col(df, "name"), dk_text(dk, "int64"), dk_bool(dk, true)};
     DK_TRY(keeps(df, dk_eq(dk_call("parse_int64", &digits, 1), number), 3));
     DK_TRY(keeps(df, dk_eq(dk_call("parse_float64", &digits, 1), number), 3));
+    DK_TRY(keeps(df, dk_eq(dk_call("parse_ujson_float", &digits, 1), number), 3));
     DK_TRY(keeps(df, dk_isna(dk_call("to_numeric", inputs, 3)), 4));
     DK_TRY(refused(built(call_with("to_numeric", digits, "int8")), DK_EINVAL));
     return refused(built(dk_call("parse_int64", &number, 1)), DK_ETYPE);

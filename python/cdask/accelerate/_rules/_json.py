@@ -17,6 +17,7 @@ from dask.dataframe.io.json import read_json_file
 
 from ... import dataframe as dd
 from ..._support._pandas_versions import STR
+from ...dataframe._calls._native import made_of
 from .._declined import need
 from .._dtypes import check_source
 from .._translator import Index, Native, Translator, class_of, rule
@@ -24,12 +25,9 @@ from ._arguments import need_defaults
 from ._csv_options import without_defaults
 from ._each_partition import partitions_without
 from ._files import selected
-from ._numbers import parsed_floats
 from ._text_files import Block, Files, check_cells, json_calls
 
 SMALL_SAMPLE = 2**16  # below 1 MiB, the engine checks no further lines
-DECIMALS = 15  # pandas ignores further ones
-SCALES = {count: float(f"1e-{count}") for count in range(DECIMALS + 1)}
 LONE_SURROGATE = r"\\ud[89ab]..(?:[^\\]|\\[^u]|\\u[^d]|\\ud[^c-f])"  # as in a text that was cut inside an emoji
 
 
@@ -37,19 +35,13 @@ LONE_SURROGATE = r"\\ud[89ab]..(?:[^\\]|\\[^u]|\\u[^d]|\\ud[^c-f])"  # as in a t
 def has_known_rounding() -> bool:
     """Another version of pandas may parse exactly, and a compiler may fuse its product and sum."""
     found = pd.read_json(io.StringIO("\n".join(f'{{"x": {n / 100:.2f}}}' for n in range(300))), lines=True).x
-    return bool(found.tolist() == [n // 100 + n % 100 * SCALES[2] for n in range(300)])
+    return bool(found.tolist() == [n // 100 + n % 100 * 0.01 for n in range(300)])
 
 
 def inexact_floats(translator: Translator, written: Any) -> Any:
     """pandas multiplies the decimals by a power of ten and adds the integer, so it reads 0.35 as 0.35000000000000003."""
     need(has_known_rounding(), "this pandas rounds the floats of JSON in an unknown way")
-    written = written.str.lower()
-    mantissa, exponent = (written.str.split("e").str[i] for i in range(2))
-    integer, decimals = (mantissa.str.split(".").str[i] for i in range(2))
-    decimals = decimals.str[:DECIMALS].fillna("0")
-    size = parsed_floats(integer).abs() + parsed_floats(decimals) * decimals.str.len().map(SCALES)
-    is_negative = written.str.startswith("-", na=False) & (written != "-0")  # which is an integer
-    floats = size.mask(is_negative, -size) * 10.0 ** parsed_floats(exponent).fillna(0)
+    floats = made_of("parse_ujson_float", written, [])
     need(not translator.occurs(floats.isna() & written.notna()), "a column of floats has other values")
     return floats
 

@@ -98,6 +98,58 @@ bool number_parse_infinity(const char *text, size_t nbytes, double *out)
     return nbytes && float_parse_infinity(text, text + nbytes, out);
 }
 
+static struct word take_digits(struct word *rest)
+{
+    struct word digits = {rest->bytes, 0};
+    while (digits.nbytes < rest->nbytes && plain_is_digit(rest->bytes[digits.nbytes]))
+        digits.nbytes++;
+    *rest = (struct word){rest->bytes + digits.nbytes, rest->nbytes - digits.nbytes};
+    return digits;
+}
+
+static bool take_byte(struct word *rest, char byte)
+{
+    bool is_next = rest->nbytes && rest->bytes[0] == byte;
+    *rest = (struct word){rest->bytes + is_next, rest->nbytes - is_next};
+    return is_next;
+}
+
+/* pandas multiplies the first decimals by an inexact power of ten, and ignores the others. */
+static double scale_decimals(struct word digits)
+{
+    static const double scales[] = {1,    1e-1, 1e-2,  1e-3,  1e-4,  1e-5,  1e-6,  1e-7,
+                                    1e-8, 1e-9, 1e-10, 1e-11, 1e-12, 1e-13, 1e-14, 1e-15};
+    size_t count = 0;
+    int64_t decimals = 0;
+    for (; count < digits.nbytes && count + 1 < sizeof(scales) / sizeof(*scales); count++)
+        decimals = decimals * 10 + (digits.bytes[count] - '0');
+    volatile double rounded = (double)decimals * scales[count]; /* not fused with the next sum */
+    return rounded;
+}
+
+bool number_parse_ujson(const char *text, size_t nbytes, double *out)
+{
+    if (!nbytes)
+        return false;
+    struct word rest = {text, nbytes};
+    bool is_negative = take_byte(&rest, '-'), has_sign = false;
+    struct word digits = take_digits(&rest);
+    uint64_t integer = 0;
+    int64_t exponent = 0;
+    if (!parse_integer(digits.bytes, digits.nbytes, &has_sign, &integer))
+        return number_parse_infinity(text, nbytes, out);
+    is_negative &= integer || rest.nbytes; /* -0 is an integer */
+    double size =
+        (double)integer + (take_byte(&rest, '.') ? scale_decimals(take_digits(&rest)) : 0);
+    *out = is_negative ? -size : size;
+    if (!take_byte(&rest, 'e') && !take_byte(&rest, 'E'))
+        return !rest.nbytes;
+    if (!number_parse_int64(rest.bytes, rest.nbytes, &exponent))
+        return false;
+    *out *= pow(10, (double)exponent);
+    return true;
+}
+
 bool number_parse_float64(const char *text, size_t nbytes, double *out)
 {
     char copy[PARSE_MAX + 1];

@@ -30,6 +30,10 @@ bool number_parse_decimal(const char *text, size_t nbytes, double *out);
 bool number_parse_int64(const char *text, size_t nbytes, int64_t *out);
 /* "inf" or "infinity" in any case, with an optional sign. */
 bool number_parse_infinity(const char *text, size_t nbytes, double *out);
+/* A number of JSON or an infinity, with the rounding of pandas' parser: 0.35 is
+ * 0.35000000000000003. False also if the digits before the point exceed 64 bits.   Source:
+ * pandas.read_json(). */
+bool number_parse_ujson(const char *text, size_t nbytes, double *out);
 
 /* What Python's float() reads: blanks around, "_" between digits, "inf", "Infinity" and "nan" in
  * any case. */
