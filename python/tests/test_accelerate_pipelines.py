@@ -6,7 +6,7 @@ import pytest
 dd = pytest.importorskip("dask.dataframe")
 
 import dask  # noqa: E402
-from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, write_sources  # noqa: E402
+from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, orders, write_sources  # noqa: E402
 
 import cdask.dataframe  # noqa: E402
 from cdask import _abi  # noqa: E402
@@ -47,6 +47,33 @@ def check_files(form, folder, tmp_path):
 def test_writers_and_functions_get_the_partitions_of_dask(folder, tmp_path, form):
     with dask.config.set({"dataframe.shuffle.method": "tasks"}):
         assert SHUFFLES[form] in check_files(form, folder, tmp_path)
+
+
+# Steps after a left join that leaves integers and bools missing in only some partitions, and whether they stay native.
+AFTER_GAPS = {"joined.merge(zones, on='k', how='left')": True, "joined.merge(zones, left_on='y', right_on='w', how='left')": True,
+              "joined.assign(z=joined.x * 2)": True, "joined.rename(columns={'m': 'q'}).reset_index(drop=True)": True,
+              "joined[['x', 'm', 'on']]": True, "joined[['x', 'y']].abs()": True,
+              "joined.merge(zones, left_on='m', right_on='k', how='left')": False, "joined.merge(zones, on='k')": False,
+              "joined.assign(z=joined.m * 2)": False, "joined[joined.id != 7]": False, "joined.dropna()": False}
+
+
+@pytest.mark.parametrize("npartitions", [1, 3])
+@pytest.mark.parametrize("form", AFTER_GAPS)
+def test_steps_after_a_left_join_get_the_dtypes_of_each_partition(folder, form, npartitions):
+    def parts():
+        return dask.persist(eval(form, {"joined": joined, "zones": zones}).map_partitions(lambda part: part))[0].partitions
+
+    rows = orders()
+    right = pd.DataFrame({"id": rows.id, "m": rows.k, "on": rows.flag})[rows.id != 7]
+    joined = SOURCES["csv"](folder).merge(dd.from_pandas(right, npartitions=npartitions), on="id", how="left", broadcast=False)
+    zones = dd.from_pandas(pd.DataFrame({"k": [0, 1, 1, 2], "size": [5, 6, 7, 8], "w": [1.0, 2.5, 3.0, 4.0]}), npartitions=1)
+    with dask.config.set({"dataframe.shuffle.method": "tasks"}):
+        dasks = parts()
+        with accelerated() as entries:
+            ours = parts()
+    for own, other in zip(ours, dasks, strict=True):
+        assert_same(own.compute(), other.compute())
+    assert not AFTER_GAPS[form] or [reason.split(":")[0] for reason in entries[-1].reasons] == ["MapPartitions"], entries[-1]
 
 
 def test_shuffles_and_writers_on_a_cluster(folder, tmp_path):

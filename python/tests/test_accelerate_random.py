@@ -75,6 +75,7 @@ RENUMBERED_ENDS = """
 SHUFFLES = """
     df; df.merge(df[MASK][["id", "y"]], on="id", suffixes=("", "2")); df.merge(zones, on="k", how="outer")
     df.merge(df[MASK][["id", "k", "flag"]], on="id", how="left", suffixes=("", "2")); zones.merge(df, on="k", how="left")
+    df.merge(df[MASK][["id", "n"]], on="id", how="left", suffixes=("", "2")).merge(zones, on="k", how="left")
     df[["s", "k", "y"]].merge(df[MASK], on=["s", "k"], how="right", suffixes=("2", "")); df.sort_values("x")
     df.sort_values(["s", "n"], ascending=[False, True]); df.sort_values("city", ascending=False); df.set_index("y")
     df.set_index("city"); df.set_index("t", npartitions=2); df.drop_duplicates(["s", "n"]); df.shuffle("s")

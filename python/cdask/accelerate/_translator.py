@@ -15,7 +15,7 @@ from .._support._warnings import warnings_ignored
 from ..dataframe._calls._same_rows import have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from ._declined import Declined, need, reason_of
-from ._dtypes import Categories, Levels, categories_of, dtypes_of, kind_of, matched, with_inferred_index
+from ._dtypes import Categories, Levels, cannot_be_missing, categories_of, dtypes_of, kind_of, matched, with_inferred_index
 from ._nodes import from_tasks
 
 
@@ -52,6 +52,7 @@ class Native:
     order: Order = Order.SAME
     meta: Any = None  # what Dask really computes, which is not always its `_meta`. None: the translator finds out
     is_final: bool = False  # only _dtypes.finished() gives it Dask's dtypes, so no native step may follow
+    has_gaps: bool = False  # it is final only because integers and bools change their dtype in partitions where they are missing
     levels: Levels | None = None  # of a MultiIndex. None: the translator takes them from the inputs
     # The translator adds what the inputs have:
     pays: bool = False  # a step gains more than it costs to convert pandas objects
@@ -152,6 +153,14 @@ def levels_after(made: Native, inputs: Iterable[Native]) -> Levels | None:
     return Levels.OTHER if source.levels is Levels.BY_ROWS and have_other_rows(source.lazy, made.lazy) else source.levels
 
 
+def may_be_missing(lazy: Any, position: int = 0) -> bool:
+    return bool(_abi.dk_frame_column_nulls(lazy._frame, position) != _abi.DK_NULLS_NONE)
+
+
+def keeps_gaps(made: Native) -> bool:
+    return any(cannot_be_missing(dtype) and may_be_missing(made.lazy, i) for i, dtype in enumerate(dtypes_of(made.meta)))
+
+
 class Translator:
     """The `confirmed` doubts are true. Unless `is_optimized`, Dask would still move filters and merge partitions."""
 
@@ -185,6 +194,8 @@ class Translator:
         if made.has_rows and not made.is_final:
             made.lazy = matched(made.lazy, made.meta)
             made.meta = with_inferred_index(made.meta, made.lazy)
+        made.has_gaps |= any(one.has_gaps for one in self.used.values()) and keeps_gaps(made)
+        made.is_final |= made.has_gaps
         made.pays, made.levels = made.pays or pays, levels_after(made, self.used.values())
         for one in self.used.values():
             made.pays |= one.pays
@@ -208,6 +219,13 @@ class Translator:
         need(found.has_rows, "its input is a reduction")
         need(kinds is None or found.kinds <= set(kinds), "cdask may answer otherwise for these dtypes")
         return found
+
+    def all_rows(self, node: Any) -> Native:
+        """For a step that keeps each row in its partition, and does not look at values. Gaps stay where they are, so it makes no
+        difference whether pandas changes the dtypes before or after."""
+        if (found := self.natives.get(node._name)) and found.has_gaps:
+            return self.used.setdefault(node._name, found)
+        return self.rows(node)
 
     def beside(self, rows: Native, node: Any) -> Any:
         """A lazy operand that needs no alignment with `rows`. Dask would align each partition by itself."""
@@ -234,7 +252,7 @@ class Translator:
         return key in self.confirmed
 
     def has_nulls(self, column: Any) -> bool:
-        return _abi.dk_frame_column_nulls(column._frame, 0) != _abi.DK_NULLS_NONE and self.occurs(column.isna())
+        return may_be_missing(column) and self.occurs(column.isna())
 
     def downstream(self, node: Any, is_last: Callable[[Any], Any]) -> Iterator[Any]:
         """Its consumers and theirs, up to those for which `is_last` is true. None stands for the program."""

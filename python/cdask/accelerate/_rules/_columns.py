@@ -15,14 +15,14 @@ OTHER_INDEX = "only Dask's tasks give the index of its input"
 
 @rule("_expr", "Projection Drop")
 def select(translator: Translator, node: Any) -> Native:
-    rows = translator.rows(node.frame)
+    rows = translator.all_rows(node.frame)
     need(rows.ndim == 2, "it selects rows of a series")
     return rows.with_columns(selected(rows.lazy, node._meta))
 
 
 @rule("_expr", "RenameFrame ColumnsSetter AddPrefix AddSuffix")
 def rename(translator: Translator, node: Any) -> Native:
-    rows = translator.rows(node.frame)
+    rows = translator.all_rows(node.frame)
     lazy = rows.lazy.copy()
     lazy.columns = translator.meta().columns
     return rows.with_columns(lazy)
@@ -50,7 +50,7 @@ def to_frame(translator: Translator, node: Any) -> Native:
 
 @rule("_expr", "Assign")
 def assign(translator: Translator, node: Any) -> Native:
-    rows = translator.rows(node.frame)
+    rows = translator.all_rows(node.frame)
     lazy = rows.lazy.copy()
     for label, value in zip(node.keys, node.vals, strict=True):
         need(not getattr(value, "ndim", 0) or translator.rows(value).ndim == 1, "it assigns a dataframe")
@@ -70,7 +70,7 @@ def index_alone(translator: Translator, node: Any) -> Native:
 
 @rule("_expr", "ResetIndex")
 def reset_index(translator: Translator, node: Any) -> Native:
-    rows = translator.rows(node.frame)
+    rows = translator.all_rows(node.frame)
     need(node.drop or rows.index is Index.SAME, OTHER_INDEX)
     index = numbering(translator, rows)
     if index is Index.SAME or not node.drop and rows.meta.index.nlevels > 1:

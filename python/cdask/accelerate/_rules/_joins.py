@@ -1,6 +1,7 @@
 """merge and join."""
 from __future__ import annotations
 
+import dataclasses
 from typing import Any
 
 from .._declined import need
@@ -90,11 +91,14 @@ def keeps_partitions(left: Native, right: Native, how: str) -> bool:
 
 @rule("_merge", "Merge SemiMerge BlockwiseMerge HashJoinP2P BroadcastJoin", pays=True)
 def merge(translator: Translator, node: Any) -> Native:
-    left, right, how = translator.rows(node.left), translator.rows(node.right), node.how
+    right, how = translator.rows(node.right), node.how
+    left = translator.all_rows(node.left) if how == "left" and right.is_single else translator.rows(node.left)
     need(left.ndim == 2 == right.ndim and not node.indicator, "it has a series, or the option indicator")
     need(not node.left_index and (not node.right_index or how in ("inner", "left")), "it aligns the indexes")
     for own, other in zip(key_dtypes(left, node.left_on, False), key_dtypes(right, node.right_on, node.right_index), strict=True):
         need(own == other or own.kind == "i" == other.kind and how in ("inner", "leftsemi"), "its keys differ in dtype")
+    need(not left.has_gaps or not any(cannot_be_missing(left.meta[label].dtype) and translator.has_nulls(left.lazy[label])
+                                      for label in listed(node.left_on)), "its keys are floats in some partitions")
     is_ordered = class_of(node) not in LOGICAL or translator.is_optimized and shows_order(translator, node)
     if how == "outer" and is_ordered:
         times = [side.lazy[label] for side, labels in ((left, node.left_on), (right, node.right_on)) for label in listed(labels)
@@ -111,8 +115,10 @@ def merge(translator: Translator, node: Any) -> Native:
 
     exact, meta = exact_columns(made.lazy, left, how), translator.meta()
     made.meta = meta.astype(exact) if exact else meta
-    if by_partitions and class_of(node) not in LOGICAL:
+    if class_of(node) not in LOGICAL and (by_partitions or left.has_gaps):
         # Asking whether any is missing would join twice. Converting a partition gives floats where pandas has them.
-        made.is_final = bool(exact)
-        return made
-    return with_floats(translator, made, [label for label in exact if translator.has_nulls(made.lazy[label])])
+        return dataclasses.replace(made, has_gaps=bool(exact))
+    gaps = [label for label in exact if translator.has_nulls(made.lazy[label])]
+    if gaps and class_of(node) not in LOGICAL and not made.is_single:
+        return dataclasses.replace(made, has_gaps=True)
+    return with_floats(translator, made, gaps)
