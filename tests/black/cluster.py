@@ -4,6 +4,7 @@ import os
 import pathlib
 import queue
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -21,6 +22,7 @@ LIBRARY = CDASK.parents[1] / "lib" / "libcdask.so"
 PYTHON = CDASK.parents[1] / "tests/programs/test_python"  # as sys.executable, but sooner
 DASK = pathlib.Path(sys.executable).with_name("dask")
 VENV_2022 = ROOT / "build" / "venv-2022"  # Debian 12's version of Dask
+SETPRIV = shutil.which("setpriv")
 interpreters.start_parent(sys.executable)
 SCHEDULERS = {"cdask": [CDASK, "scheduler", "--validate"],
               "dask": [sys.executable, "-m", "dask", "scheduler", "--host", "127.0.0.1", "--no-dashboard"],
@@ -34,6 +36,13 @@ def start_forked(words, cwd, env):
     return interpreters.start(*words, cwd=cwd, env=env) if words[0] == sys.executable else None
 
 
+def start_new(words, cwd, env):
+    """With a preexec_fn, Python copies the large process of the tests, which takes longer than all of cdask's own start."""
+    launcher = [SETPRIV, "--pdeathsig", "KILL"] if SETPRIV and words[0] == str(CDASK) else []
+    return subprocess.Popen([*launcher, *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                            stdin=subprocess.DEVNULL, cwd=cwd, env=env, preexec_fn=None if launcher else die_with_parent)
+
+
 class Process:
     """A process whose output is read as it comes."""
 
@@ -41,9 +50,7 @@ class Process:
         here = pathlib.Path(__file__).parent
         env = {**os.environ, "PYTHONPATH": f"{here}:{ROOT / 'python'}", "CDASK_LIBRARY": str(LIBRARY),
                "CDASK_PYTHON": str(PYTHON)}
-        self.popen = start_forked([*map(str, words)], cwd, env) or subprocess.Popen(
-            [*map(str, words)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, stdin=subprocess.DEVNULL, cwd=cwd,
-            env=env, preexec_fn=die_with_parent)
+        self.popen = start_forked([*map(str, words)], cwd, env) or start_new([*map(str, words)], cwd, env)
         self.lines = []
         self.unread = queue.Queue()
         self.reader = threading.Thread(target=self.read, daemon=True)

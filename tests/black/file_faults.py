@@ -56,8 +56,12 @@ FORMATS = {
 }
 
 
+def new_rows(first):
+    return rows_of(range(int(first), int(first) + len(NEW)), 2)
+
+
 def write_new(format, mode, out, first=NEW[0]):
-    FORMATS[format].write(rows_of(range(int(first), int(first) + len(NEW)), 2), out, mode)
+    FORMATS[format].write(new_rows(first), out, mode)
 
 
 class Control(ctypes.Structure):
@@ -120,10 +124,10 @@ class Writer(Faults):
 ENDS = ["done", "OSError", "KeyboardInterrupt", "something else"]
 
 
-def write_and_exit(line):
+def write_and_exit(rows, format, mode, out):
     try:
         try:
-            write_new(*line.rstrip("\n").split("\t"))
+            FORMATS[format].write(rows, out, mode)
             os._exit(0)
         except OSError:
             os._exit(1)
@@ -134,14 +138,24 @@ def write_and_exit(line):
 
 
 if __name__ == "__main__":
+    import functools
+    import importlib
+    import pkgutil
     import signal
 
-    import pyarrow.orc  # noqa: F401 - once for all children
+    # There are thousands of children, so what all of them need is imported and made here.
+    import pyarrow.orc  # noqa: F401
+
+    from cdask.dataframe import _formats
+    for module in pkgutil.iter_modules(_formats.__path__, f"{_formats.__name__}."):
+        importlib.import_module(module.name)
+    rows_from = functools.cache(new_rows)
     signal.signal(signal.SIGINT, signal.default_int_handler)
     warnings.simplefilter("ignore")
-    rows_of(NEW, 2)
     for line in sys.stdin:
+        *words, first = line.rstrip("\n").split("\t")
+        rows = rows_from(first)
         if not (child := os.fork()):
-            write_and_exit(line)
+            write_and_exit(rows, *words)
         code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
         print("killed" if code == -signal.SIGKILL else ENDS[code] if code >= 0 else f"signal {-code}", flush=True)

@@ -149,8 +149,9 @@ def test_killed(writer, tmp_path, format, mode):
             dd.recover(scene.root)
         seen.append(scene.rows())
         assert end == "killed" and seen[-1] in (scene.old, scene.new)
-        if seen[-1] == scene.old:
-            write_again(writer, scene)
+        if seen[-1] == scene.old:  # as write_again(), without the cost of a process
+            write_new(format, mode, scene.out)
+            assert scene.rows() == scene.new and not leftovers(scene.root)
     assert [rows for rows, _ in itertools.groupby(seen)] == [scene.old, scene.new]
 
 
