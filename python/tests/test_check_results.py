@@ -60,6 +60,11 @@ def test_an_excuse_covers_only_its_test_or_program(tmp_path):
     assert results(tmp_path, source, "-p", "excuses", *(f"--excuse=test_made.py::{one}" for one in excuses))[0][:2] == (2, 1)
 
 
+def test_an_excuse_of_a_removed_module_leaves_the_other_tests(tmp_path):
+    source = "from json import _gone\ndef test_a(): _gone.name\ndef test_b(): assert 'json._gone' not in sys.modules\n"
+    assert results(tmp_path, source, "-p", "excuses", "--excuse=test_made.py::test_a and its module json._gone")[0][:2] == (1, 0)
+
+
 @pytest.mark.parametrize(("options", "counts"), [("--part=main", (1, 7)), ("--part=rest", (7, 0)), ("--turn=1", (2, 6))])
 def test_cases_that_are_left_out_are_counted(tmp_path, options, counts):
     (tmp_path / "tests").mkdir()

@@ -71,10 +71,9 @@ def corrected_tests(release: str) -> list[str]:
 def earlier_tests(release: str, words: list[str]) -> list[Part]:
     """`words` choose files by their names."""
     unpack(release)
-    corrected = corrected_tests(release)  # a whole file only if it cannot be imported
+    corrected = corrected_tests(release)
     paths = [path for path in sorted(TREE.glob("python/tests/**/test_*.py"))
-             if path.stem not in OF_THE_CHECKOUT and path.name not in corrected
-             and any(word in path.name for word in words or [""])]
+             if path.stem not in OF_THE_CHECKOUT and any(word in path.name for word in words or [""])]
     options = ["-c", str(TREE / "pyproject.toml"), "-o", f"pythonpath={shlex.quote(str(ROOT / 'tests/plugins'))}",
                "-p", "excuses", *(f"--excuse=python/tests/{test}" for test in corrected)]
     return [partial(run_pytest, batch, *options) for batch in batches(paths)]
