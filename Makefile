@@ -26,9 +26,9 @@ check:   ## install what is missing, run the unit tests and a part of every test
 	@tools/bootstrap.sh check
 	@$(CHECK) main "$(ONLY)"
 
-check-all: ## all tests, with sanitizers, fuzzers, servers, a browser and other versions of Python
+check-all: ## all tests, with sanitizers, fuzzers, servers, a browser and other versions of Python; TURN=N as for check-rest
 	@tools/bootstrap.sh check-all
-	@$(CHECK) all "$(ONLY)"
+	@$(CHECK) all $(if $(TURN),--turn $(TURN)) "$(ONLY)"
 
 check-rest: ## what check-all adds to check; with TURN=N, only a quarter of the cases of the longest tests
 	@tools/bootstrap.sh check-all

@@ -24,7 +24,7 @@ from checks import c_tests, compat, products, sources
 from checks.c_tests import build
 from checks.measured import forget_counts, measured_tests
 from checks.outcome import RESULTS, files, run
-from checks.python_tests import install_wheel, run_pytest, tests_of_the_tree, tests_of_the_wheel
+from checks.python_tests import build_wheel, install_wheel, run_pytest, tests_of_the_tree, tests_of_the_wheel
 from checks.runner import Named, Run, Steps
 from checks.sanitized import sanitized_tests
 from layers import ROOT
@@ -66,36 +66,40 @@ def main_steps() -> Steps:
         {})
 
 
+def turn_options(turn: int | None) -> list[str]:
+    return [] if turn is None else [f"--turn={turn}"]
+
+
 def rest_steps(turn: int | None = None) -> Steps:
     """What `make check-all` adds. The longest steps of each kind come first. In a turn, long tests run a quarter of their cases,
     and the two environments of the wheel divide the test files between them."""
     oldest, *_, newest = environments.ENVIRONMENTS
-    options = [] if turn is None else [f"--turn={turn}"]
-    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample") for name in (oldest, newest)}
-    if turn is not None:
-        wheels = {name: parts[(turn + i) % 2::2] for i, (name, parts) in enumerate(wheels.items())}
+    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", half=None if turn is None else turn + i)
+              for i, name in enumerate((oldest, newest))}
+    # pip keeps only one processor busy, so tests run beside it. The fuzzers' short parts fill the lanes while the last tests end.
+    installation: Named = {"wheel environments": [partial(install_wheel, oldest, newest)]}
+    fuzzers: Named = {"fuzzers, seconds": [partial(c_tests.run_fuzzer, source.stem) for source in files("fuzz/fuzz_*.c")]}
     return Steps(
         {},
-        RELEASE_BUILD | {"build wheel environments": [partial(install_wheel, name) for name in (oldest, newest)],
+        RELEASE_BUILD | {"build wheel": [build_wheel],
                          "build address sanitizer": [partial(build, "asan")],
                          "build thread sanitizer": [partial(build, "tsan", "threads_tests")],
                          "build fuzzers": [partial(build, "fuzz")]},
-        tests_of_the_tree("--part=rest", *options) | wheels,
+        installation | tests_of_the_tree("--part=rest", *turn_options(turn)) | wheels | fuzzers,
         {"failing allocations": c_tests.failing_allocations("release"),
          "unit tests, address sanitizer": c_tests.failing_allocations("asan", every=11) + c_tests.unit_tests_by_layer("asan"),
          "Python, address sanitizer": sanitized_tests("--every=20", f"--first={turn or 0}"),
          "unit tests, thread sanitizer": [partial(c_tests.unit_tests, "tsan", "-L", "threads")],
          "simulated clusters": [c_tests.simulate],
-         "fuzzers, seconds": [partial(c_tests.run_fuzzer, source.stem) for source in files("fuzz/fuzz_*.c")],
          "portable implementation": [c_tests.check_portable],
          "manual": [products.check_manual]},
         {"tidy": [sources.check_tidy]})
 
 
-def all_steps() -> Steps:
-    """Both, with each test file in one piece."""
-    steps = Steps(*(rest | main for main, rest in zip(main_steps(), rest_steps())))
-    return steps._replace(waiting=steps.waiting | tests_of_the_tree())
+def all_steps(turn: int | None = None) -> Steps:
+    """Both, with each test file in one piece, so that its clusters start and its data is made only once."""
+    steps = Steps(*(rest | main for main, rest in zip(main_steps(), rest_steps(turn))))
+    return steps._replace(waiting=steps.waiting | tests_of_the_tree(*turn_options(turn)))
 
 
 def quick_steps() -> Steps:
@@ -184,12 +188,13 @@ def prepare_process() -> None:
 
 
 def main() -> int:
-    suites = {"main": main_steps, "all": all_steps, "quick": quick_steps, "sanitize": sanitize_steps}
+    suites = {"main": main_steps, "quick": quick_steps, "sanitize": sanitize_steps}
+    with_turns = {"all": all_steps, "rest": rest_steps}
     with_own_words = {"matrix": matrix_steps, "compat": compat_steps, "coverage": coverage_steps}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--strict", action="store_true", help="a skipped test fails unless tests/skips.txt lists its reason")
-    parser.add_argument("--suite", choices=[*suites, "rest", *with_own_words], default="all")
-    parser.add_argument("--turn", type=int, help="the suite `rest` runs only this quarter of the cases in tests/sweeps.txt")
+    parser.add_argument("--suite", choices=[*suites, *with_turns, *with_own_words], default="all")
+    parser.add_argument("--turn", type=int, help="`all` and `rest` run only this quarter of the cases in tests/sweeps.txt")
     for suite in "quick", "matrix":
         parser.add_argument(f"--{suite}", dest="suite", action="store_const", const=suite, help=f"short for --suite {suite}")
     parser.add_argument("only", nargs="*", help="words in the names of steps, environments or test files, with commas")
@@ -200,8 +205,8 @@ def main() -> int:
     elif words:
         steps = chosen_steps(words)
         install_for(steps)
-    elif arguments.suite == "rest":
-        steps = rest_steps(arguments.turn)
+    elif arguments.suite in with_turns:
+        steps = with_turns[arguments.suite](arguments.turn)
     else:
         steps = suites[arguments.suite]()
     if arguments.turn is not None:
@@ -216,7 +221,7 @@ def main() -> int:
     for name, count in checks.left_out().items():
         print(f"{count:6} left out: {name}")
     if arguments.turn is not None:
-        print("Each environment of the wheel also left out half of the test files.")
+        print("Each environment of the wheel also left out half of the test files, but none of commits or lost rows.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{outcome.passed} passed, {outcome.failed} failed")
     return int(outcome.failed > 0)

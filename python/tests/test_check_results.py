@@ -1,5 +1,6 @@
 """The check runs each test once, reports failures at once, and cannot pass by skipping."""
 import os
+import re
 import subprocess
 import sys
 
@@ -8,6 +9,7 @@ import pytest
 from checks import python_tests
 from checks.outcome import Outcome, Skip, verdict
 from checks.runner import Run, Steps
+from checks.topics import WITHOUT_TURNS
 from tree import ROOT
 
 
@@ -39,13 +41,22 @@ def test_sample_and_rest_have_each_test_once(tmp_path):
 
 def test_four_turns_run_every_case_and_each_runs_every_function(tmp_path):
     cases = "@pytest.mark.parametrize('x', range({}))\ndef test_{}(x): pass\n"
-    source = cases.format(12, "long") + cases.format(3, "few") + cases.format(5, "unlisted")
+    source = cases.format(1, "sampled") + cases.format(12, "long") + cases.format(3, "few") + cases.format(5, "unlisted")
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\ntest_made.py::test_few\n")
     turns = [results(tmp_path, source, f"--turn={turn}")[1] for turn in range(7, 11)]
     for names in turns:
-        assert [name.partition("[")[0] for name in names] == ["test_long"] * 3 + ["test_few"] + ["test_unlisted"] * 5
-    assert len(set().union(*turns)) == 20
+        assert [name.partition("[")[0] for name in names[1:]] == ["test_long"] * 3 + ["test_few"] + ["test_unlisted"] * 5
+    assert len(set().union(*turns)) == 21
+
+
+def test_every_turn_has_the_sample(tmp_path):
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\ntest_made.py::test_always\n")
+    cases = "@pytest.mark.parametrize('x', range(2))\ndef test_{}(x): pass\n"
+    source = cases.format("long") + "@pytest.mark.always\n" + cases.format("always")
+    for turn in 0, 1:
+        assert {"test_long[0]", "test_always[0]", "test_always[1]"} <= set(results(tmp_path, source, f"--turn={turn}")[1])
 
 
 def test_every_nth_case_begins_at_the_turn(tmp_path):
@@ -65,25 +76,35 @@ def test_an_excuse_of_a_removed_module_leaves_the_other_tests(tmp_path):
     assert results(tmp_path, source, "-p", "excuses", "--excuse=test_made.py::test_a and its module json._gone")[0][:2] == (1, 0)
 
 
-@pytest.mark.parametrize(("options", "counts"), [("--part=main", (1, 7)), ("--part=rest", (7, 0)), ("--turn=1", (2, 6))])
+@pytest.mark.parametrize(("options", "counts"), [("--part=main", (1, 8)), ("--part=rest", (8, 0)), ("--turn=1", (3, 6))])
 def test_cases_that_are_left_out_are_counted(tmp_path, options, counts):
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\n")
-    outcome = perform(results(tmp_path, "@pytest.mark.parametrize('x', range(8))\ndef test_long(x): pass", options)[0], True)
+    source = "def test_sampled(): pass\n@pytest.mark.parametrize('x', range(8))\ndef test_long(x): pass"
+    outcome = perform(results(tmp_path, source, options)[0], True)
     assert (outcome.passed, outcome.left_out) == counts
 
 
 def test_environments_of_the_wheel_swap_their_files_each_turn():
     def files(name, turn):
-        return sorted(path for part in check.rest_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])
+        return sorted(path for part in check.all_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])
 
-    assert sorted(files("oldest", 0) + files("newest", 0)) == files("oldest", None)
+    in_both = [path for path in WITHOUT_TURNS if path.parent == ROOT / "python/tests"]
+    assert in_both and sorted(files("oldest", 0) + files("newest", 0)) == sorted(files("oldest", None) + in_both)
     assert files("oldest", 1) == files("newest", 0) and files("newest", 1) == files("oldest", 0)
 
 
+def sweeps():
+    return [line.split("::") for line in (ROOT / "tests/sweeps.txt").read_text().splitlines() if not line.startswith("#")]
+
+
 def test_sweeps_name_functions_that_exist():
-    lines = [line.split("::") for line in (ROOT / "tests/sweeps.txt").read_text().splitlines() if not line.startswith("#")]
-    assert lines and [name for path, name in lines if f"def {name}(" not in (ROOT / path).read_text()] == []
+    assert sweeps() and [name for path, name in sweeps() if f"def {name}(" not in (ROOT / path).read_text()] == []
+
+
+def test_commits_and_lost_rows_take_no_turns():
+    words = re.compile(r"_(commit|journal|killed|los[est]s?(_|$))")
+    assert [name for path, name in sweeps() if ROOT / path in WITHOUT_TURNS or words.search(name)] == []
 
 
 def test_file_of_slow_tests_has_one_in_the_sample(tmp_path):
@@ -96,7 +117,7 @@ def test_main_and_rest_share_only_the_build_and_the_divided_files():
     assert set(check.names_of(main)) & set(check.names_of(rest)) == {"build release", *python_tests.FOLDERS}
     found = sorted(path for folder in ("tests", "python/tests") for path in (ROOT / folder).rglob("test_*.py")
                    if path.parent != ROOT / "tests/upgrade")  # which needs the second build of `make compat`
-    for steps in main, rest:
+    for steps in main, rest, check.all_steps(0):
         assert sorted(path for name in python_tests.FOLDERS for part in steps.waiting[name] for path in part.args[0]) == found
 
 

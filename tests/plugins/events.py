@@ -1,4 +1,5 @@
 """A pytest plugin that prints each result at once, as a line of JSON for tools/checks/python_tests.py."""
+import gc
 import json
 
 import pytest
@@ -37,4 +38,5 @@ class Events:
 
 @pytest.hookimpl(trylast=True)
 def pytest_configure(config):
+    gc.set_threshold(20_000)  # as in tools/interpreters.py, for the interpreters that are not forked from there
     config.pluginmanager.register(Events(config.pluginmanager.get_plugin("terminalreporter")))

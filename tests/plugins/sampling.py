@@ -1,7 +1,7 @@
 """A pytest plugin that divides each file into the sample that `make check` runs, and the rest.
 
 The sample has the first case of every few test functions, so it is the same on every machine. With --turn, the cases of the long
-functions in tests/sweeps.txt take turns.
+functions in tests/sweeps.txt take turns, but for those of the sample.
 """
 import os
 import zlib
@@ -61,12 +61,19 @@ def main_part(items):
     return first_cases(without("slow", possible) or possible[:1], 10)
 
 
+def sample_of(items, choose):
+    files = {}
+    for item in items:
+        files.setdefault(item.path, []).append(item)
+    return {item for tests in files.values() for item in choose(tests)}
+
+
 # Before -k deselects tests, and before pytest reorders them by their fixtures.
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     every = config.getoption("--every")
     taken = items[config.getoption("--first") % every::every]
-    waiting, chosen = out_of_turn(config, taken), chosen_part(config, taken)
+    waiting, chosen = out_of_turn(config, taken) - sample_of(taken, main_part), chosen_part(config, taken)
     due = chosen if config.getoption("--part") == "rest" else items  # `make check` has run the others
     kept = set(chosen) - waiting
     config.hook.pytest_deselected(items=[item for item in due if item not in kept])
@@ -77,8 +84,5 @@ def chosen_part(config, items):
     part = config.getoption("--part")
     if not part and not config.getoption("--sample"):
         return items
-    files = {}
-    for item in items:
-        files.setdefault(item.path, []).append(item)
-    sample = {item for tests in files.values() for item in (main_part(tests) if part else first_cases(tests, 5))}
+    sample = sample_of(items, main_part if part else lambda tests: first_cases(tests, 5))
     return [item for item in items if (item in sample) != (part == "rest")]

@@ -18,10 +18,12 @@ import interpreters
 from layers import ROOT
 
 from .outcome import BUILD, PYTHON, RESULTS, Outcome, Part, Skip, files, say
+from .topics import WITHOUT_TURNS
 
 TEST_SECONDS = 300  # a test that takes longer hangs: it fails by name, and the others go on
 EVENT = "\x1e"  # begins the lines of tests/plugins/events.py
 TESTS_FAILED, NO_TESTS = 1, 5  # exit statuses of pytest
+UNUSED_PLUGINS = "-p", "no:zarr", "-p", "no:typeguard"  # they come with other packages, and take half a second to import
 USERS_SETTINGS = re.compile(r"DASK_.*|CDASK_(SCHEDULER.*|LIBRARY|PYTHON|MEMORY_BUDGET|NUM_WORKERS|SPILL_FOLDER|.*__.*)"
                             r"|CONDA_PREFIX|VIRTUAL_ENV|PYTEST_ADDOPTS|(?i:.*_proxy)")
 
@@ -96,7 +98,7 @@ def follow(lines: Iterable[str], wait: Callable[[], int]) -> tuple[Outcome, Coun
 def run_pytest(tests: Sequence[Path], *options: str, setting: Setting = TREE) -> Outcome:
     env, python = {**environment_of_tests(), **setting.env}, setting.python
     words = [str(python), "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "events", "--continue-on-collection-errors",
-             "--no-summary", "--tb=short", f"--timeout={TEST_SECONDS}", *options, *map(str, tests)]
+             "--no-summary", "--tb=short", f"--timeout={TEST_SECONDS}", *UNUSED_PLUGINS, *options, *map(str, tests)]
     process = setting is TREE and interpreters.start(*words, cwd=ROOT, env=env) or subprocess.Popen(
         words, cwd=ROOT, env=env, text=True, errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT)
@@ -117,10 +119,16 @@ def tests_of_the_tree(*options: str) -> dict[str, list[Part]]:
             for name, folder in FOLDERS.items()}
 
 
-def install_wheel(environment: str) -> Outcome:
-    """Before the tests, so that a package that cannot be installed stops the check."""
-    environments.python_of(environment)
+def build_wheel() -> Outcome:
+    environments.wheel()
     return Outcome(passed=1)
+
+
+def install_wheel(*names: str) -> Outcome:
+    """Long before its tests, whose lanes would all wait for it."""
+    for name in names:
+        environments.python_of(name)
+    return Outcome(passed=len(names))
 
 
 def run_on_wheel(environment: str, tests: Sequence[Path], *options: str) -> Outcome:
@@ -128,7 +136,11 @@ def run_on_wheel(environment: str, tests: Sequence[Path], *options: str) -> Outc
     return run_pytest(tests, *options, setting=setting)
 
 
-def tests_of_the_wheel(environment: str, *options: str) -> list[Part]:
+def tests_of_the_wheel(environment: str, *options: str, half: int | None = None) -> list[Part]:
+    """With `half`, only the even or the odd batches, and the files that take no turns."""
+    paths = [path for folder in FOLDERS.values() if folder.startswith("python/")
+             for path in files(f"{folder}/test_*") if path.stem not in OF_THE_CHECKOUT]
+    in_turn = batches([path for path in paths if path not in WITHOUT_TURNS], neighbours=40)
+    chosen = in_turn if half is None else in_turn[half % 2::2]
     return [partial(run_on_wheel, environment, batch, *options)
-            for folder in FOLDERS.values() if folder.startswith("python/")
-            for batch in batches([path for path in files(f"{folder}/test_*") if path.stem not in OF_THE_CHECKOUT], neighbours=40)]
+            for batch in [*chosen, [path for path in paths if path in WITHOUT_TURNS]]]

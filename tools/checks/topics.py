@@ -18,3 +18,9 @@ FORMATS = named("python/tests", """arrow* csv* earlier_files evolved_columns fil
 OTHER_IO = [*named("python/tests", """dask_file_options datasets fsspec given_schema http readers_by_pandas remote_[hop]*
                 replaced_files rewritten_types s3* sql* storage_errors write_safety writing_into_inputs"""),
             *named("tests/black", "append_once commit* old_commits old_pieces")]
+# Tests of commits, of killed writers and workers, and of lost rows. They take no turns.
+WITHOUT_TURNS = [*named("python/tests", """changing_keys divisions_for_dask file_staging file_system_faults interrupted_waits
+                     nullable_pushdown reported s3_commit s3_faults s3_recovery s3_takeover sql_writing table_commits table_edges
+                     table_handles table_versions write_safety writing_into_inputs zarr_grid"""),
+                 *named("tests/black", """append_once commit* failing_disks lineage mixed_runs old_commits old_pieces
+                     shard_store_outages shuffle_faults shuffle_recovery""")]
