@@ -19,8 +19,8 @@ import re
 import sys
 import threading
 import types
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Collection, Iterator
+from typing import Any, NamedTuple
 
 from . import _abi, _context
 from ._binding import _exceptions
@@ -276,6 +276,33 @@ def parameters_of(function):
         return inspect.signature(function, **UNEVALUATED).parameters
     except (TypeError, ValueError):
         return ()
+
+
+def takes_keyword(function: Any, name: str, nargs: int = 0, by_name: bool = False) -> bool:
+    """Whether it accepts this keyword after so many positional arguments, as a function without a signature may. `by_name`: it
+    must have such a parameter, itself or behind a decorator, and no partial() has filled that."""
+    if by_name and isinstance(function, functools.partial) and name in function.keywords:
+        return False
+    for follows in False, True:
+        try:
+            signature = inspect.signature(function, follow_wrapped=follows, **UNEVALUATED)
+            is_named = signature.bind_partial(*[None] * nargs, **{name: True}).arguments.get(name) is True
+        except ValueError:
+            is_named = False
+        except TypeError:
+            return False
+        if is_named or not by_name:
+            return True
+    return False
+
+
+def without_options(options: Collection[str], function: Any, nargs: int, kwargs: dict[str, Any]) -> dict[str, Any]:
+    """`kwargs` without these options of Dask's or pandas', unless `function`, or each in a list or dict, names them."""
+    def is_named(name: str) -> bool:
+        functions = function.values() if type(function) is dict else function if type(function) is list else [function]
+        return bool(functions) and all(takes_keyword(one, name, nargs, by_name=True) for one in functions)
+
+    return {name: value for name, value in kwargs.items() if name not in options or is_named(name)}
 
 
 _registered = set()

@@ -1,6 +1,5 @@
 """Lazy calls of Python functions: `delayed`.   Source: dask.delayed."""
 import functools
-import inspect
 import operator
 import os
 import types
@@ -15,7 +14,7 @@ from ._support._clients import is_dask_future
 from ._support._collector import untrack
 from ._on_dask._dask_protocol import DaskDelayed
 from ._binding._lifetime import Handle, Lazy
-from ._tasks import UNEVALUATED, Call, Slot
+from ._tasks import Call, Slot
 from ._computing._traversal import _dataclass, collect, is_collection, is_lazy  # noqa: F401 - pickles name the first here
 
 __all__ = ["Delayed", "DelayedAttribute", "DelayedFunction", "GraphAttribute", "as_lazy", "collect", "delayed", "is_collection",
@@ -279,20 +278,9 @@ def _attribute_of(owner, name):
 
 def _apply(function, args, kwargs):
     """`pure` is Dask's option, unless the function takes such a keyword."""
-    if "pure" in kwargs and not _takes_keyword(function, "pure"):
+    if "pure" in kwargs and not _tasks.takes_keyword(function, "pure"):
         kwargs = {name: value for name, value in kwargs.items() if name != "pure"}
     return function(*args, **kwargs)
-
-
-def _takes_keyword(function: Callable, name: str) -> bool:
-    """A function without a signature may."""
-    try:
-        inspect.signature(function, follow_wrapped=False, **UNEVALUATED).bind_partial(**{name: None})
-    except ValueError:
-        return True
-    except TypeError:
-        return False
-    return True
 
 
 def _made_of(lazy):

@@ -1,4 +1,6 @@
-"""A user's function gets the further arguments of apply() and map(), whatever their names, and none of pandas' options."""
+"""A user's function gets the further arguments of apply() and map(), whatever their names, and only the options that it names."""
+import functools
+
 import pandas as pd
 import pytest
 
@@ -47,3 +49,41 @@ def test_no_further_arguments(df, args):
 @pytest.mark.parametrize("options", [{"by_row": False}, {"engine": "python"}])
 def test_a_function_of_columns_gets_no_options(df, options):
     assert df[["a", "b"]].apply(lambda column: column.max(), **options).compute().tolist() == [4, 4]
+
+
+@pytest.mark.parametrize("name", ["by_row", "engine", "engine_kwargs"])
+def test_a_function_of_columns_gets_the_option_that_it_names(df, name):
+    def top(column, by_row=0, engine=0, engine_kwargs=0):
+        return column.max() + by_row + engine + engine_kwargs
+
+    assert df[["a", "b"]].apply(top, **{name: 10}).compute().tolist() == [14, 14]
+
+
+def test_none_is_an_engine_too(df):
+    assert df[["a", "b"]].apply(lambda column, engine=1: engine is None, engine=None).compute().tolist() == [True, True]
+
+
+def plus(value, meta=0):
+    return value + meta
+
+
+REDUCTIONS = {"row": lambda df: df[["a", "b"]].sum(), "table": lambda df: df[["a", "b"]].sum().sort_index()}
+FLOATS = None, "float64"
+
+
+@pytest.mark.parametrize("name", REDUCTIONS)
+def test_a_function_of_a_reduction_gets_meta_if_it_names_it(df, name):
+    sums = REDUCTIONS[name](df)
+    decorated = functools.wraps(plus)(lambda *args, **kwargs: plus(*args, **kwargs))  # noqa: PLW0108 - as decorators do
+    for made in (sums.apply(plus, meta=10), sums.apply(func=decorated, meta=10), sums.transform(plus, meta=10)):
+        assert made.compute().tolist() == [19, 18]
+
+
+@pytest.mark.parametrize("name", REDUCTIONS)
+def test_any_other_meta_is_dasks(df, name):
+    sums = REDUCTIONS[name](df)
+    for made in (sums.apply(lambda value, **named: value + 1 + len(named), meta=FLOATS),
+                 sums.map(lambda meta: meta + 1, meta=FLOATS),
+                 sums.apply(plus, args=(1,), meta=FLOATS), sums.apply(functools.partial(plus, meta=1), meta=FLOATS),
+                 sums.combine(1, lambda left, right, meta=0: left + right + meta, meta=FLOATS)):
+        assert made.compute().tolist() == [10, 9]

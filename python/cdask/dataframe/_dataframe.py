@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
-from .._binding._ignored import DEFAULT_TRUE
+from .._binding._ignored import DEFAULT_NONE, DEFAULT_TRUE
 from .._binding._warnings import advise
 from .._computing import _replay
 from .._conversion import _axes, _carried, _labels
@@ -526,7 +526,8 @@ class DataFrame(FrameBase, Rows):
               by_row: Any = "compat", engine: Any = None, engine_kwargs: Any = None, *, meta: Any = None,
               **kwargs: Any) -> Any: ...
     def apply(self, func: Any, axis: Any = 0, raw: bool = False, result_type: str | None = None, args: tuple = (),
-              by_row: Any = "compat", engine: Any = None, engine_kwargs: Any = None, *, meta: Any = None, **kwargs: Any) -> Any:
+              by_row: Any = "compat", engine: Any = DEFAULT_NONE, engine_kwargs: Any = DEFAULT_NONE, *, meta: Any = None,
+              **kwargs: Any) -> Any:
         """Calls a function with each column, or with ``axis=1`` with each row.
 
         Follows :meth:`pandas.DataFrame.apply`. If no native kernel supports the arguments, pandas runs on each partition.
@@ -544,7 +545,7 @@ class DataFrame(FrameBase, Rows):
         args : tuple
             Further positional arguments of `func`.
         by_row, engine, engine_kwargs
-            As in pandas.
+            As in pandas. With ``axis=0``, a function that has such a parameter gets it.
         meta : Series, DataFrame or dtype, optional
             An example of the result, or its dtype. Default: it is inferred from two rows of dummy values.
         **kwargs
@@ -568,8 +569,9 @@ class DataFrame(FrameBase, Rows):
         >>> df.apply(lambda row: f"{row.city}: {row.sold}", axis=1, meta=(None, "str")).compute().tolist()
         ['Oslo: 3', 'Rome: 8', 'Oslo: 5']
         """
+        engines = unless(DEFAULT_NONE, engine=engine, engine_kwargs=engine_kwargs)
         options = {"axis": axis, **unless(False, raw=raw), **unless((), args=args), **unless("compat", by_row=by_row),
-                   **unless(None, result_type=result_type, engine=engine, engine_kwargs=engine_kwargs)}
+                   **unless(None, result_type=result_type), **(unless(None, **engines) if axis in (1, "columns") else engines)}
         return _apply.apply(self, func, options | kwargs, meta)
 
     def map(self, func: Callable, na_action: str | None = None, *, meta: Any = None, **kwargs: Any) -> DataFrame:

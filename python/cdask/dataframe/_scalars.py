@@ -319,7 +319,7 @@ class Row(RowBase, Foreign, Operators):
 
             def call(*args: Any, **kwargs: Any) -> Any:
                 refuse_in_place(name, kwargs)
-                return as_table(method(self, *args, **without_meta(name, kwargs)))
+                return as_table(method(self, *args, **without_meta(pd.Series, name, args, kwargs)))
             return call
         if name in OF_PARTITIONS:
             return lambda *args, **kwargs: getattr(summary_as_rows(self), name)(*args, **kwargs)

@@ -6,6 +6,7 @@ from typing import Any
 
 import numpy as np
 
+from ... import _tasks
 from ..._conversion import _axes
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import side_by_side
@@ -13,14 +14,17 @@ from .._expression._collections import Collection
 from ._agg import applied
 from ._scalar_results import one_row, reduced
 
+OPTIONS = "by_row", "engine", "engine_kwargs"  # of pandas
+
 
 def by_column(rows: Any, func: Any, /, axis: Any = 0, raw: bool = False, result_type: Any = None, args: tuple = (),
-              by_row: Any = None, engine: Any = None, engine_kwargs: Any = None, **kwargs: Any) -> Any:
-    """What apply() gives for each column, put together; None: it works row by row. The function gets lazy columns, and none of
-    pandas' options.
+              **kwargs: Any) -> Any:
+    """What apply() gives for each column, put together; None: it works row by row. The function gets lazy columns, and of
+    pandas' options only those that it names.
     Errors: NotImplementedError."""
     if axis in (1, "columns"):
         return None
+    kwargs = _tasks.without_options(OPTIONS, func, 1 + len(args), kwargs)
     if isinstance(func, (str, list, dict)):
         return rows.agg(func, 0, *args, **kwargs)
     if raw or result_type is not None:

@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ... import _tasks
 from ..._computing import _collections, _replay
 from ..._computing._origins import traced_copy
 from ..._support._shown import structure_of, well_formed
@@ -87,7 +88,7 @@ class TableAttribute(DelayedAttribute, DelayedTable):
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         refuse_in_place(self._attribute, kwargs)
-        kwargs = without_meta(self._attribute, kwargs)
+        kwargs = without_meta(pd.DataFrame, self._attribute, args, kwargs)
         if self._attribute in OF_PARTITIONS:
             return getattr(as_rows(self._owner), self._attribute)(*args, **kwargs)
         if self._attribute in OUTPUTS or type(self._owner) is TableAttribute and self._owner._attribute == "plot":
@@ -125,9 +126,13 @@ def refuse_in_place(name: str, kwargs: dict[str, Any]) -> None:
         raise TypeError(f"{name}() cannot change a delayed object in place: call compute() first")
 
 
-def without_meta(name: str, kwargs: dict[str, Any]) -> dict[str, Any]:
-    """pandas has all values and so needs no `meta`. It would pass it on to the user's function."""
-    return {key: value for key, value in kwargs.items() if key != "meta"} if name in WITH_META else kwargs
+def without_meta(kind: type, name: str, args: tuple, kwargs: dict[str, Any]) -> dict[str, Any]:
+    """pandas has all values and so needs no `meta`. If its method passes keywords on, a function that names it gets it."""
+    if name not in WITH_META or "meta" not in kwargs:
+        return kwargs
+    func = (args[0] if args else kwargs.get("func")) if _tasks.takes_keyword(getattr(kind, name), "meta") else None
+    further = kwargs.get("args")
+    return _tasks.without_options(["meta"], func, 1 + (len(further) if isinstance(further, (list, tuple)) else 0), kwargs)
 
 
 def make_folder_for(target: Any) -> None:
