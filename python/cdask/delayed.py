@@ -1,9 +1,11 @@
 """Lazy calls of Python functions: `delayed`.   Source: dask.delayed."""
 import functools
+import inspect
 import operator
 import os
 import types
 from collections.abc import Callable
+from typing import Any
 
 from . import _abi, _compute, _context, _tasks
 from ._calls import RecordedCall
@@ -14,7 +16,7 @@ from ._support._clients import is_dask_future
 from ._support._collector import untrack
 from ._on_dask._dask_protocol import DaskDelayed
 from ._binding._lifetime import Handle, Lazy
-from ._tasks import Call, Slot
+from ._tasks import UNEVALUATED, Call, Slot
 from ._computing._traversal import _dataclass, collect, is_collection, is_lazy  # noqa: F401 - pickles name the first here
 
 __all__ = ["Delayed", "DelayedAttribute", "DelayedFunction", "GraphAttribute", "as_lazy", "collect", "delayed", "is_collection",
@@ -267,8 +269,8 @@ class Delayed(DaskDelayed, Lazy):
     def __setitem__(self, key, value):
         raise TypeError("Delayed objects are immutable")
 
-    def __call__(self, *args, dask_key_name=None, **kwargs):
-        return make(_apply, (self, args, kwargs), name=dask_key_name or "apply")
+    def __call__(self, *args, **kwargs):
+        return make(_apply, (self, args, kwargs), name=_name_of_task(kwargs, "apply"))
 
 
 @_replay.recorded
@@ -276,8 +278,15 @@ def _attribute_of(owner, name):
     return DelayedAttribute(owner, name)
 
 
+def _name_of_task(kwargs: dict[str, Any], default: str) -> str:
+    name = kwargs.get("dask_key_name")
+    return name if isinstance(name, str) and name else default
+
+
 def _apply(function, args, kwargs):
-    """`pure` is Dask's option, unless the function takes such a keyword."""
+    """`dask_key_name` is Dask's option unless the function names it, and `pure` unless the function takes such a keyword."""
+    if "dask_key_name" in kwargs:
+        kwargs = _tasks.without_options(["dask_key_name"], function, len(args), kwargs)
     if "pure" in kwargs and not _tasks.takes_keyword(function, "pure"):
         kwargs = {name: value for name, value in kwargs.items() if name != "pure"}
     return function(*args, **kwargs)
@@ -295,10 +304,33 @@ def _is_method_of(kind: type, function: Callable) -> bool:
     return any([base.__name__] == home for base in kind.__mro__) and list(_tasks.parameters_of(function))[:1] == ["self"]
 
 
+def _passes_object(function: Callable, args: tuple, kwargs: dict[str, Any]) -> bool:
+    """Whether the call of a method is obj.method(obj, ...), as earlier releases needed it: it fits only without binding."""
+    def fits(*given: Any) -> bool:
+        try:
+            inspect.signature(function, follow_wrapped=False, **UNEVALUATED).bind(*given, **named)
+        except (TypeError, ValueError):
+            return False
+        return True
+
+    if not args or not (_is_method_of(type(args[0]), function) or is_lazy(args[0])):
+        return False
+    named = {name: value for name, value in kwargs.items() if name not in ("dask_key_name", "pure")}
+    return not fits(None, *args) and fits(*args)
+
+
+def eager(function: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
+    """The function that a delayed one would call with these arguments. Any other is returned as it is."""
+    if isinstance(function, types.MethodType) and isinstance(function.__func__, DelayedFunction):
+        plain = function.__func__._function
+        return plain if _passes_object(plain, args, kwargs) else types.MethodType(plain, function.__self__)
+    return function._function if isinstance(function, DelayedFunction) else function
+
+
 class DelayedFunction(Delayed):
     """A function whose calls are lazy. If it is computed itself, the result is the function."""
 
-    __slots__ = ("_function", "_call_nout", "_traverse", "_made")
+    __slots__ = ("_function", "_call_nout", "_traverse", "_made", "_method")
 
     def __init__(self, function, name, nout, traverse):
         _assign(self, "_function", function)
@@ -323,8 +355,11 @@ class DelayedFunction(Delayed):
 
     def __get__(self, instance: object, owner: type | None = None) -> object:
         """Before Python 3.13, classmethod passes the class as both arguments."""
-        is_bound = instance is not None and (instance is owner or _is_method_of(type(instance), self._function))
-        return types.MethodType(self, instance) if is_bound else self
+        if instance is None or not (instance is owner or _is_method_of(type(instance), self._function)):
+            return self
+        if not hasattr(self, "_method"):  # bound methods are equal only if they share it
+            self._method = _DelayedMethod(self._function, self._label, self._call_nout, self._traverse)
+        return types.MethodType(self._method, instance)
 
     def __reduce__(self) -> tuple:
         return delayed, (self._function, self._label, None, self._call_nout, self._traverse)
@@ -340,6 +375,19 @@ class DelayedFunction(Delayed):
     @property
     def __wrapped__(self):
         return self._function
+
+
+class _DelayedMethod(DelayedFunction):
+    # The function of a bound method.
+
+    __slots__ = ()
+    __doc__ = vars(DelayedFunction)["__doc__"]
+
+    def __call__(self, instance, /, *args, **kwargs):
+        return super().__call__(*(args if _passes_object(self._function, args, kwargs) else (instance, *args)), **kwargs)
+
+    def __reduce__(self) -> tuple:
+        return _DelayedMethod, (self._function, self._label, self._call_nout, self._traverse)
 
 
 class DelayedAttribute(Delayed):
@@ -360,8 +408,8 @@ class DelayedAttribute(Delayed):
     def _dask_graph(self):
         return _made_of(self)._dask_graph()
 
-    def __call__(self, *args, dask_key_name=None, **kwargs):
-        return make(_call_method, (self._owner, self._attribute, args, kwargs), name=dask_key_name or self._attribute)
+    def __call__(self, *args, **kwargs):
+        return make(_call_method, (self._owner, self._attribute, args, kwargs), name=_name_of_task(kwargs, self._attribute))
 
 
 class GraphAttribute(DelayedAttribute):

@@ -2,7 +2,6 @@
 import array
 import ctypes
 import functools
-import types
 from collections.abc import Iterable
 
 from .. import _abi, _tasks, local
@@ -18,7 +17,7 @@ from .._binding._ignored import warn_of_unused
 from .._binding._lifetime import Lazy
 from .._computing._traversal import PLAIN
 from .._binding._waiting import sent, waited
-from ..delayed import DelayedFunction, collect, delayed
+from ..delayed import collect, delayed, eager
 from . import actors as _actors
 from .executor import ClientExecutor
 from .futures import Future
@@ -82,7 +81,7 @@ class Submitting:
         """
         if not callable(func):
             raise TypeError("First input to submit must be a callable function")
-        func = _eager(func)
+        func = eager(func, args, kwargs)  # tasks return results, not lazy objects
         if allow_other_workers and workers is None:
             raise ValueError("Only use allow_other_workers= if using workers=")
         if actor or actors:
@@ -171,10 +170,10 @@ class Submitting:
         """
         if not callable(func):
             raise TypeError("First input to map must be a callable function")
-        func = _eager(func)
         if allow_other_workers and workers is None:
             raise ValueError("Only use allow_other_workers= if using workers=")
         calls, pure = list(zip(*iterables)), pure and not (actor or actors)
+        func = eager(func, calls[0] if calls else (), kwargs)
         kwargs, begun = Keywords(kwargs), {}
         with Batch() as batch:
             keys = _keys_of_map(key, func, calls, call_tokens(batch, func, kwargs) if pure and calls else None)
@@ -444,13 +443,6 @@ def _check_task_key(key):
     _check_key(key)
     if isinstance(key, (int, float)):
         raise NotImplementedError(f"the key of a task must be a string or a tuple, not the number {key!r}")
-
-
-def _eager(func):
-    """The function that a delayed one wraps: tasks return results, not lazy objects."""
-    if isinstance(func, types.MethodType) and isinstance(func.__func__, DelayedFunction):
-        return types.MethodType(func.__func__.__wrapped__, func.__self__)
-    return func.__wrapped__ if isinstance(func, DelayedFunction) else func
 
 
 def _as_collection(thing, traverse):
