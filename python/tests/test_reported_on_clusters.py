@@ -1,5 +1,6 @@
 """Programs of the kinds that Dask's users have reported work on cdask's cluster."""
 import contextlib
+import itertools
 import socket
 from collections.abc import Iterator
 from typing import Any
@@ -78,6 +79,11 @@ def test_map_takes_its_keys_from_any_iterable(client: Client, kind: Any) -> None
 def test_a_tuple_is_a_prefix_of_the_keys(client: Client) -> None:
     first, second = client.map(abs, [-1, -2], key=("load", "jan")), client.map(abs, [-3, -4], key=("load", "feb"))
     assert client.gather(first + second) == [1, 2, 3, 4]
+
+
+def test_an_iterable_without_a_key_for_each_call_is_a_prefix(client: Client) -> None:
+    for key in {"one"}, range(2), itertools.repeat("same", 2), map(str, itertools.count()):
+        assert client.gather(client.map(abs, [-1, -2], key=key)) == [1, 2]
 
 
 def test_a_task_with_a_tuple_as_its_key_takes_futures(client: Client) -> None:

@@ -2,6 +2,7 @@
 import array
 import ctypes
 import functools
+import itertools
 from collections.abc import Iterable
 
 from .. import _abi, _tasks, local
@@ -142,7 +143,8 @@ class Submitting:
         *iterables
             The arguments, as in the built-in ``map``. The shortest iterable determines the number of calls.
         key : str or iterable, optional
-            A prefix for the keys of all tasks, or a list or other iterable with the key of each. A tuple is a prefix.
+            A prefix for the keys of all tasks, or a list with the key of each. Another iterable is a prefix if it is a tuple, or
+            does not have a distinct key for each task.
         workers : str or list of str, optional
         retries : int, optional
         resources : dict, optional
@@ -395,8 +397,10 @@ class Submitting:
 
 def _keys_of_map(key, func, calls, token_of_call):
     """`token_of_call` None: the calls are not pure."""
-    if isinstance(key, Iterable) and not isinstance(key, (str, bytes, tuple)):  # a tuple is one key, and so a prefix
-        key = list(key)
+    if isinstance(key, Iterable) and not isinstance(key, (str, bytes, tuple, list)):  # a tuple is one key, and so a prefix
+        if _are_keys(keys := list(itertools.islice(key, len(calls) + 1)), len(calls)):  # it may be endless
+            return keys
+    if isinstance(key, list):
         if len(key) != len(calls):
             raise ValueError(f"there are {len(key)} keys for {len(calls)} calls")
         for one in key:
@@ -407,6 +411,16 @@ def _keys_of_map(key, func, calls, token_of_call):
         return [f"{name}-{token_of_call(args)}" for args in calls]
     prefix = f"{name}-{random_token()}"
     return [f"{prefix}-{i}" for i in range(len(calls))]
+
+
+def _are_keys(keys: list, count: int) -> bool:
+    """Whether they name so many tasks."""
+    try:
+        for one in keys:
+            _check_task_key(one)
+    except (NotImplementedError, TypeError, ValueError):
+        return False
+    return len(keys) == len(set(keys)) == count
 
 
 def _with_slots(args, common):
