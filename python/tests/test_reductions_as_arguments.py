@@ -24,7 +24,16 @@ def capped(df):
     return df
 
 
+def queried(df):
+    top = df.max().min()  # noqa: F841 - the query reads it
+    return df.query("a < @top").eval("c = b + @top")
+
+
 CASES = {
+    "query": queried,
+    "round": lambda df: (df.a / 7).round(df.count().min()),
+    "combine_first": lambda df: df.a.combine_first(df.max().reset_index(drop=True)),
+    "operand of counts": lambda df: df.groupby(["a", "b"]).b.sum() / df.value_counts(),
     "loc": capped,
     "isin": lambda df: df.a.isin([df.max().min() - 1, 9]),
     "where": lambda df: df.a.where(df.a > 2, df.max().min()),

@@ -13,12 +13,12 @@ from .._calls._arguments import of_all_rows
 from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._numbered import is_for_rows, paired_if_index, placed
 from .._functions._rowwise import matched
+from .._support._mixed import summary_value
 from ._by_pandas import copied
 from ._dask_collections import is_dask_array, own_rows
 from ._from_array import column_of
 from ._indexing import called_with
 from ._lazy_array import Array
-from ._row_arguments import summary_value
 
 
 def only_column(frame: Any, name: Any) -> Any:

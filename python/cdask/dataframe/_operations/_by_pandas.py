@@ -24,8 +24,10 @@ from .._functions._lookups import (
 from .._functions._meta import as_described
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
+from .._support._mixed import DelayedTable, summary_value
 
 NOT_GIVEN: Any = pd.api.extensions.no_default
+COPIED = DelayedTable, dict, list, set, tuple, np.ndarray, pd.DataFrame, pd.Series
 
 
 def unless(default: Any, /, **options: Any) -> dict[str, Any]:
@@ -60,18 +62,30 @@ def described(rows: Any, meta: Any) -> Any:
 
 def copied_arguments(args: tuple, options: dict[str, Any]) -> tuple[tuple, dict[str, Any]]:
     """Nothing is copied in a call with a user's function, which may count on the identity of its further arguments."""
-    return (args, options) if any(map(callable, (*args, *options.values()))) else (copied(args), copied(options))
+    has_function = not all(isinstance(one, DelayedTable) for one in filter(callable, (*args, *options.values())))
+    return (args, options) if has_function else (copied(args), copied(options))
 
 
 def copied(thing: Any) -> Any:
-    """What a user passes as it is now: the result is computed later, and lists may have changed by then."""
+    """What a user passes as it is now: the result is computed later, and lists may have changed by then. Delayed summaries become
+    their values, also inside plain containers."""
+    kind = type(thing)
+    if kind in PLAIN:
+        return thing
+    if kind in (list, set, tuple):
+        return kind(thing if are_final(thing) else map(copied, thing))
+    if kind is dict:
+        is_final = are_final(thing) and are_final(thing.values())
+        return thing.copy() if is_final else {copied(key): copied(value) for key, value in thing.items()}
     if isinstance(thing, (pd.Series, pd.DataFrame)):
         return thing.copy(deep=IS_PANDAS_2)  # pandas 3 copies the values when somebody changes them
-    if type(thing) in (list, tuple):
-        return type(thing)(thing if PLAIN.issuperset(map(type, thing)) else map(copied, thing))
-    if type(thing) is dict:
-        return {key: copied(value) for key, value in thing.items()}
-    return copy.copy(thing) if isinstance(thing, (dict, list, set, np.ndarray)) else thing
+    return copy.copy(thing) if isinstance(thing, (dict, list, set, np.ndarray)) else summary_value(thing)
+
+
+def are_final(items: Any) -> bool:
+    """Whether copied() would return each of them itself. It is quick for a long list."""
+    kinds = set(map(type, items))
+    return kinds <= PLAIN or not any(issubclass(kind, COPIED) for kind in kinds)
 
 
 def native_method(name: str, rows: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:

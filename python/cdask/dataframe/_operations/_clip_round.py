@@ -14,16 +14,15 @@ from .._functions._methods import Method
 from .._functions._numbered import paired_if_index
 from ._by_pandas import by_pandas, copied, native_method, native_or_pandas, refuse_lists
 from ._logical_methods import with_room_for
-from ._row_arguments import with_summary_values
 
 
 def clip(rows: Any, lower: Any, upper: Any, options: dict[str, Any], meta: Any) -> Any:
-    lower, upper = with_summary_values((lower, upper))
+    bounds = lower, upper = copied((lower, upper))
     is_by_column = rows.ndim == 2 and options.get("axis") in (None, 1, "columns")
     for name, bound in ("lower", lower), ("upper", upper):
         if not (is_by_column and is_one_row(bound)):
             refuse_lists("clip", rows, **{name: bound})
-    rows, bounds = as_numbers(rows), copied((lower, upper))
+    rows = as_numbers(rows)
 
     def natively() -> Any:
         # pandas swaps two scalar bounds that are out of order. The kernel cannot tell a lazy scalar from a bound for each row.

@@ -19,7 +19,7 @@ from .._functions._dispatch import dispatch
 from .._functions._numbered import paired_operands
 from .._functions._rowwise import rowwise
 from .._support._in_place import become
-from ._row_arguments import with_summary_values
+from ._by_pandas import copied
 from ._ufuncs import native_ufunc
 
 OPERATORS = {"add": "add", "subtract": "sub", "multiply": "mul", "divide": "truediv", "floor_divide": "floordiv",
@@ -80,7 +80,7 @@ class Foreign(DaskCollection):
             return getattr(function, method)(*map(computed, inputs), **options)
         if method != "__call__":
             raise TypeError(f"numpy's {function.__name__}.{method}() needs all rows at once: compute() first")
-        inputs = with_summary_values(inputs)
+        inputs = copied(inputs)
         if "out" in options or not all(fits_rows(one, inputs) for one in inputs):
             raise TypeError(f"cannot apply numpy's {function.__name__} to a lazy object and an array{NO_ROWS}")
         return dispatch(lambda: None if options else native_ufunc(function, inputs), lambda: by_numpy(function, inputs, options))

@@ -22,14 +22,13 @@ from .._support._exact_results import EXACT_IN_FLOAT
 from .._types._arrow_backed import arrow_times, has_instants, parsed_instant, parsed_strings
 from .._types._integers import numpy_dtype
 from ._by_pandas import by_pandas, copied, native_or_pandas
-from ._row_arguments import with_summary_values
 
 if TYPE_CHECKING:
     from .._series import Series
 
 
 def isin(rows: Any, values: Any, meta: Any) -> Any:
-    values = copied(with_summary_values(computed(values)))
+    values = copied(computed(values))
     if (made := among_stored_values(rows, values)) is not None:
         return made
     return native_or_pandas(meta, lambda: native_isin(rows, values),

@@ -6,8 +6,8 @@ from typing import Any
 import pandas as pd
 
 from ..._binding import _lifetime
+from ._by_pandas import copied
 from ._iloc import columns_of
-from ._row_arguments import with_summary_values
 
 MASKS = ("bool", "boolean")
 HOW = ("loc[...] = ...: rows are chosen by a lazy condition, as in df.loc[df.x > 1, 'x'] = 0, or are all of them, ':'; "
@@ -65,7 +65,7 @@ def values_for(names: list[Any], value: Any) -> list[Any]:
 
 def put(rows: Any, key: Any, value: Any) -> Any:
     """`rows` as it is after rows.loc[key] = value."""
-    value = with_summary_values(value)
+    value = copied(value)
     if rows.ndim == 1:
         condition = condition_of(rows, key)
         return rows.mask(rows.isna() | rows.notna(), value) if condition is None else replaced(rows, condition, value)

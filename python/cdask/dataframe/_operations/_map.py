@@ -20,11 +20,10 @@ from .._functions._value_functions import with_function
 from .._types._categories import as_values, dtype_of, has_object_categories, is_ordered
 from .._types._integers import has_long_integers, with_na
 from ._by_pandas import OfObjects, by_pandas, copied_arguments, described
-from ._row_arguments import with_summary_values
 
 
 def map_series(column: Any, func: Any, options: dict[str, Any], meta: Any) -> Any:
-    (func,), options = copied_arguments((with_summary_values(func),), options)
+    (func,), options = copied_arguments((func,), options)
     column = beside_values(column, keys_of(func))
     func = stored_keys(func, column.dtype)
     made = looked_up(column, func, options)

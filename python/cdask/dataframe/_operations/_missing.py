@@ -18,7 +18,6 @@ from .._functions._methods import Method
 from .._types._integers import INT64_MAX
 from ._by_pandas import NOT_GIVEN, by_pandas, copied, native_or_pandas, refuse_limit, unless
 from ._reductions import is_of_rows, of_rows
-from ._row_arguments import with_summary_values
 
 
 def dropna(rows: Any, axis: Any, ignore_index: bool, options: dict[str, Any], meta: Any) -> Any:
@@ -63,7 +62,7 @@ def columns_with_values(rows: Any, how: str = "any", thresh: int | None = None, 
 
 def fillna(rows: Any, value: Any, options: dict[str, Any], meta: Any) -> Any:
     refuse_limit("fillna", rows, options)
-    args = () if value is NOT_GIVEN else (copied(with_summary_values(value)),)
+    args = () if value is NOT_GIVEN else (copied(value),)
     rows = typed_like(rows, args, True)
     return native_or_pandas(meta, lambda: native_fillna(rows, args, options),
                             lambda: by_pandas(Method(None, "fillna"), rows, args, options, meta))

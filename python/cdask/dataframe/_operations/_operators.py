@@ -12,7 +12,6 @@ import numpy as np
 import pandas as pd
 
 from ... import _abi
-from ..._computing._replay import defers_operand
 from ..._conversion import _carried, _labels
 from ..._conversion._dtypes import has_mixed_categories, kind_of
 from ..._conversion._retyping import cast
@@ -32,7 +31,7 @@ from .._functions._checked_method import CheckedMethod, CheckedOperator
 from .._functions._methods import Method
 from .._functions._numbered import paired_operands, placed
 from .._functions._rowwise import rowwise, rowwise_or_aligned
-from .._support._mixed import DelayedTable, TableAttribute
+from .._support._mixed import DelayedTable, summary_value
 from .._types._arrow_backed import is_arrow_binary, is_null_constant, takes_nulls_for_na, with_missing_of, with_wide_integers
 from .._types._categories import is_ordered
 from .._types._integers import numpy_dtype
@@ -303,10 +302,10 @@ def or_by_pandas(operation, method):
             return dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
         if isinstance(self, SeriesBase) and isinstance(other, SeriesBase):
             self, other = paired_operands(self, other)
-        if type(other) in (DelayedTable, TableAttribute):  # a Series or a Scalar in Dask, as df.sum().sum() is
+        if isinstance(other, DelayedTable):
             if self._is_reduced and not args and not kwargs:
                 return DelayedTable(delayed(operation)(self, other))
-            other = 1.0 if defers_operand(other) else other.compute()  # its value decides the type of the result
+            other = summary_value(other)
         if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         if isinstance(self, RowBase) and aligns_duplicates(other, self):

@@ -24,20 +24,18 @@ from ._by_pandas import by_pandas, copied_arguments, native_or_pandas, refuse_li
 from ._logical_methods import with_room_for
 from ._map import keys_of
 from ._object_keys import as_objects, without_tags
-from ._row_arguments import with_summary_values
 
 Pairs = list[tuple[Any, Any]]
 NOT_GIVEN = pd.api.extensions.no_default
 
 
 def replace(rows: Any, to_replace: Any, value: Any, options: dict[str, Any], meta: Any) -> Any:
-    to_replace, value = with_summary_values((to_replace, value))
     has_value = value is not pd.api.extensions.no_default
-    if IS_PANDAS_2:
-        refuse_neighbours(to_replace, has_value, options)
-    refuse_limit("replace", rows, options)
     args, options = copied_arguments((to_replace, value) if has_value else (to_replace,), options)
-    rows = beside_values(rows, keys_of(to_replace))
+    if IS_PANDAS_2:
+        refuse_neighbours(args[0], has_value, options)
+    refuse_limit("replace", rows, options)
+    rows = beside_values(rows, keys_of(args[0]))
     if any(map(class_stored_as, rows._types())) and (pairs := stored_pairs(rows, args, options)):
         return with_stored_values(rows, pairs, args, options)
     if (made := with_none(rows, *args, **options)) is not None:

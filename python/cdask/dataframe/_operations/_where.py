@@ -26,15 +26,14 @@ from ._by_pandas import (
     refuse_lists,
 )
 from ._map import is_categorical
-from ._row_arguments import with_summary_values
 
 
 def choose(name: str, rows: Any, cond: Any, other: Any, options: dict[str, Any], meta: Any) -> Any:
     """The method `name`, "where" or "mask". Functions are called with all rows, as by assign()."""
     cond, other = (one(rows) if is_function(one) else one for one in (cond, other))
-    other = with_summary_values(other)
+    cond, other = copied(cond), copied(other)
     refuse_lists(name, rows, cond=cond, other=other)
-    args = copied((cond,) if other is NOT_GIVEN else (cond, other))
+    args = (cond,) if other is NOT_GIVEN else (cond, other)
     rows = typed_like(rows, args, False)
     return native_or_pandas(meta, lambda: natively(name, rows, args, options),
                             lambda: with_pandas(name, rows, args, options, meta))

@@ -135,6 +135,14 @@ def without_meta(kind: type, name: str, args: tuple, kwargs: dict[str, Any]) -> 
     return _tasks.without_options(["meta"], func, 1 + (len(further) if isinstance(further, (list, tuple)) else 0), kwargs)
 
 
+def summary_value(thing: Any) -> Any:
+    """The value of a delayed summary; anything else as it is. Dask has a lazy Series or Scalar for one, as for df.sum().sum().
+    Here only its value tells the type of a result."""
+    if not isinstance(thing, DelayedTable):
+        return thing
+    return 1.0 if _replay.defers_operand(thing) else thing.compute()
+
+
 def make_folder_for(target: Any) -> None:
     """Dask's writers make the folder of a local file, and pandas' do not."""
     if isinstance(target, (str, os.PathLike)) and "://" not in (path := os.fsdecode(target).removeprefix("file://")):
