@@ -5,7 +5,6 @@ import ctypes
 import logging
 import math
 import os
-import re
 import threading
 import time
 import urllib.parse
@@ -19,6 +18,7 @@ from .._binding._ignored import DEFAULT_NONE, warn_of_unused
 from .._support._sizes import parse_bytes
 from . import absent, local_options, local_settings, local_workers
 from .adaptive import Adaptive
+from .addresses import parts_of
 from .local_workers import Processes, Threads
 from .opened import closers, default_client, disconnect_clients_of, end_with_interpreter
 from .security import for_local_cluster, is_owner_only, of_local_clusters, tls_fields, worker_options, worker_settings
@@ -551,15 +551,12 @@ def _refuse(**options):
 
 def _split_host(protocol: str | None, host: str, port: int | None) -> tuple[str | None, str, int | None]:
     """Moves a scheme and a port that `host` includes to their own arguments.   Errors: ValueError: those say otherwise."""
-    scheme, _, name = host.rpartition("://")
-    own_port = 0
-    if found := re.fullmatch(r"(\[.*\]|[^:]*):(\d+)", name):  # an IPv6 address without brackets has no port
-        name, own_port = found[1].strip("[]"), int(found[2])
+    scheme, name, own_port = parts_of(host)
     if scheme and protocol and scheme != protocol.removesuffix("://"):
         raise ValueError(f"host={host!r} and protocol={protocol!r} name different protocols")
     if own_port and port and own_port != port:
         raise ValueError(f"host={host!r} and scheduler_port={port!r} name different ports")
-    return protocol or scheme or None, name, port or own_port
+    return protocol or scheme or None, name, port or own_port or 0
 
 
 def _warn_of_port(asked, link):

@@ -3,10 +3,10 @@ from __future__ import annotations
 
 import os
 import types
-import urllib.parse
 from typing import Any
 
 from .absent import ON_DASK
+from .addresses import parts_of
 
 
 class SchedulerView:
@@ -21,11 +21,11 @@ class SchedulerView:
 
     @property
     def ip(self) -> str | None:
-        return urllib.parse.urlsplit(self.address).hostname
+        return parts_of(self.address).host
 
     @property
     def port(self) -> int | None:
-        return urllib.parse.urlsplit(self.address).port
+        return parts_of(self.address).port
 
     def identity(self) -> dict[str, Any]:
         return dict(self._cluster.scheduler_info)
