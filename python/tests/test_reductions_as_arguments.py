@@ -83,6 +83,15 @@ def test_a_function_of_groups_gives_numbers_with_a_lazy_reduction():
     pd.testing.assert_series_equal(found.sort_index(), ROWS.groupby("b").a.sum() + ROWS.a.mean())
 
 
+@pytest.mark.filterwarnings("ignore")
+def test_the_scalars_of_a_partition_share_one_computation_of_the_reduction():
+    seen = []
+    top = dd.from_pandas(ROWS).map_partitions(lambda part: seen.append(1) or part, meta=ROWS).b.max()
+    column = dd.from_pandas(ROWS, npartitions=1).b
+    found = column.map_partitions(lambda part: part.map(lambda value: top + value), meta=ROWS.b).compute(scheduler="sync")
+    assert (found.tolist(), len(seen)) == ([8, 6, 7, 5], 1)
+
+
 def test_an_error_names_the_class():
     with pytest.raises(AttributeError, match="'Row' object has no attribute 'absent'"):
         _ = dd.from_pandas(ROWS).sum().absent

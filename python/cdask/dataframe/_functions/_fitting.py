@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ... import _tasks
+from ...delayed import delayed
 from .._calls._arguments import refuse_lazy
 from .._expression._kinds import ScalarBase
 from .._support._typed import Typed, type_with_na, with_columns
@@ -94,12 +95,19 @@ def fitted(column: pd.Series, wanted: Any) -> pd.Series:
     typed = column.convert_dtypes() if column.dtype == object else column
     if typed.dtype == object and any(issubclass(kind, ScalarBase) for kind in set(map(type, column.array))):
         # A function that uses a lazy reduction returns lazy scalars, and `meta` asks for their values.
-        return fitted(column.map(lambda value: value.compute() if isinstance(value, ScalarBase) else value), wanted)
+        return fitted(with_scalars_computed(column), wanted)
     if are_convertible(typed.dtype, wanted):
         made = cast_numbers(typed, numpy_dtype(wanted))
         has_new_mask = typed is not column and isinstance(wanted, np.dtype) and made.dtype.kind == "f"
         return made.astype(numpy_dtype(made.dtype)) if has_new_mask else made
     return column if typed.dtype.kind in "bO" else typed  # nullable bools and strings would compare unlike the function's objects
+
+
+def with_scalars_computed(column: pd.Series) -> pd.Series:
+    """In one computation, since they share their reduction. A delayed call also gets an unsigned value beyond int64."""
+    scalars = {id(value): value for value in column.array if isinstance(value, ScalarBase)}
+    values = dict(zip(scalars, delayed(list)(list(scalars.values())).compute(), strict=True))
+    return column.map(lambda value: values.get(id(value), value))
 
 
 def cast_numbers(column: pd.Series, wanted: np.dtype) -> pd.Series:
