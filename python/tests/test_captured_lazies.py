@@ -90,6 +90,12 @@ def test_the_worker_computes_them(client, tmp_path):
     assert {name.split("-")[1] for name in os.listdir(tmp_path)} == {str(found[3])}
 
 
+def test_a_task_computes_only_the_object_that_it_uses(client, tmp_path):
+    words = Job(tmp_path).words  # its method has all objects of the job
+    assert client.submit(lambda: len(words.compute())).result() == 16
+    assert not any(name.startswith("9-") for name in os.listdir(tmp_path))
+
+
 def locked(rows):
     lock = threading.Lock()
     return rows.map_partitions(lambda part: lock and part)

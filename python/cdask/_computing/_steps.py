@@ -430,6 +430,16 @@ def is_replaying() -> bool:
     return _running.is_replaying
 
 
+@contextlib.contextmanager
+def outside_replay() -> Iterator[None]:
+    """For a replayed call that builds and computes objects which have no part in the replay."""
+    outer, _running.is_replaying = _running.is_replaying, False
+    try:
+        yield
+    finally:
+        _running.is_replaying = outer
+
+
 def is_recording() -> bool:
     return type(_running.call) is Step
 

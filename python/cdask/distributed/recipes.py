@@ -19,7 +19,7 @@ from .._calls import current_batch
 from .._computing import _kept_results, _replay
 from .._computing._plans import is_decided
 from .._computing._portable import PackedPlan, plan_of, plan_of_partitions
-from .._computing._steps import running_step
+from .._computing._steps import outside_replay, running_step
 from .._conversion import _values
 from .._conversion._schema import Schema
 from .._on_dask._dask_protocol import DaskCollection
@@ -159,7 +159,7 @@ def reduced(lazy: Any) -> Any:
 def built(recipe: Recipe, original: senders.Original | None) -> Any:
     """The record keeps `original` alive, for a recipe that a task has returned to its sender."""
     if _replay.is_replaying():
-        with _replay.outside_calls(), _kept_results.holding(None):
+        with _replay.outside_calls(), outside_replay(), _kept_results.holding(None):  # its plan may have further recipes
             made = pickled_for(None, recipe.computed)
     else:
         made = recipe.without_rows()
