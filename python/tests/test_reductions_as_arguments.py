@@ -95,3 +95,11 @@ def test_the_scalars_of_a_partition_share_one_computation_of_the_reduction():
 def test_an_error_names_the_class():
     with pytest.raises(AttributeError, match="'Row' object has no attribute 'absent'"):
         _ = dd.from_pandas(ROWS).sum().absent
+
+
+@pytest.mark.parametrize("form", ["df.a.combine_first(df.mean())", "df.a.combine(df.mean(), max, fill_value=0)",
+                                  "df.combine_first(df.mean().to_frame('a'))"])
+def test_a_reduction_is_combined_once_with_all_partitions(form):
+    rows = pd.DataFrame({"a": [1.0, None, 3.0, 4.0], "b": [2.0, 4.0, 6.0, 8.0]}, index=list("cdef"))
+    found, expected = eval(form, {"df": dd.from_pandas(rows, 2)}).compute(), eval(form, {"df": rows})
+    assert len(found) == 6 and found.to_json() == expected.to_json()

@@ -10,6 +10,7 @@ from .._functions._gather import gathered, whole
 from .._functions._methods import Method
 from .._functions._rowwise import rowwise
 from ._by_pandas import copied, row_by_row
+from ._row_arguments import summary_as_rows
 
 
 def combine_first(rows: Any, other: Any, meta: Any) -> Any:
@@ -18,6 +19,7 @@ def combine_first(rows: Any, other: Any, meta: Any) -> Any:
 
 def combined(name: str, rows: Any, other: Any, *args: Any, meta: Any, **options: Any) -> Any:
     """If `other` has other rows, which may belong to any partition, all are combined at once."""
+    other = summary_as_rows(other)
     if isinstance(other, Collection):
         if is_beside(rows, other):
             return row_by_row(name, rows, (other, *args), options, meta)
