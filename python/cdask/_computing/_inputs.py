@@ -5,7 +5,6 @@ narrower one is Dask's result.
 """
 from __future__ import annotations
 
-import datetime
 import sys
 import zlib
 from collections.abc import Callable, Sequence
@@ -17,6 +16,7 @@ import pandas as pd
 from .._conversion._values import sizeof
 from .._serializing._pickling import pickled
 from .._support._pandas_versions import IS_PANDAS_2
+from .._support._unpatched import datetime
 from . import _kept_results
 
 ROWS = (pd.DataFrame, pd.Series)

@@ -17,9 +17,9 @@ from urllib.parse import unquote
 STARS = "***"
 SHORTEST = 6  # characters of a secret that is recognised without its surroundings; shorter ones would match ordinary words
 GUARDED = re.compile(r"read_\w+|from_map|recover|to_(csv|json|parquet|orc|hdf|feather|sql|delta|deltalake|iceberg)")
-PASSWORD = re.compile(r"://([^:/?@\[]*):(?!\d+[/?,])([^@]*@(?:[^/?]*@)?)")
-TOKEN = re.compile(r"https?://([^:/?@]+@)", re.IGNORECASE)
-QUERY = re.compile(r"[?&]([^=&?]+=)([^&]+)")
+PASSWORD = r"://([^:/?@\[]*):(?!\d+[/?,])([^@]*@(?:[^/?]*@)?)"
+TOKEN = r"(?i)https?://([^:/?@]+@)"
+QUERY = r"[?&]([^=&?]+=)([^&]+)"
 
 _replacements: dict[str, str] = {}
 
@@ -34,11 +34,11 @@ class StorageOptions(dict):
 def note_url(url: str) -> None:
     """Notes the password, the token before "@" and the query values of a URL."""
     found = []
-    for user, secret in PASSWORD.findall(url):
+    for user, secret in re.findall(PASSWORD, url):
         found.append((":", secret[:-1], "@"))
         note_login(unquote(user), unquote(secret[:-1]))
-    found += [("//", secret[:-1], "@") for secret in TOKEN.findall(url)]
-    found += [(name, value, "") for name, value in QUERY.findall(url)]
+    found += [("//", secret[:-1], "@") for secret in re.findall(TOKEN, url)]
+    found += [(name, value, "") for name, value in re.findall(QUERY, url)]
     for before, secret, after in found:
         for spelling in {secret, unquote(secret)} - {""}:
             _replacements[before + spelling + after] = before + STARS + after
@@ -119,12 +119,17 @@ def hidden(options: Any) -> Any:
     return StorageOptions(options) if options and isinstance(options, Mapping) else options
 
 
+@functools.cache
+def positional_names(function: Callable) -> list[str]:
+    """Wrappers ask at their first call, since signatures would slow the import down."""
+    return [name for name, one in inspect.signature(function).parameters.items() if one.kind is one.POSITIONAL_OR_KEYWORD]
+
+
 def guarded(function: Callable) -> Callable:
     """A reader or writer that repeats no secret among its arguments."""
-    names = [name for name, one in inspect.signature(function).parameters.items() if one.kind is one.POSITIONAL_OR_KEYWORD]
-
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
+        names = positional_names(function)
         note_urls((*args, *kwargs.values()))
         args = tuple(hidden(one) if names[i:i + 1] == ["storage_options"] else one for i, one in enumerate(args))
         if "storage_options" in kwargs:

@@ -13,13 +13,11 @@ from .._binding._ignored import warn_of_unused
 from .._conversion import _axes
 from ._calls._arguments import refuse
 from ._calls._same_rows import side_by_side
-from ._functions._rowwise import with_rows_of_first
-from ._operations._pair_sums import has_pair_kernels, pair_matrix, pair_scalar
-from ._operations._reductions import NUMBERS
-from ._operations._scalar_results import one_row, reduced
+from ._functions import _rowwise
+from ._operations import _pair_sums, _reductions, _scalar_results
 from ._scalars import Row as NamedRow  # noqa: F401 - pickles name it here
 from ._scalars import named_row  # noqa: F401 - likewise
-from ._support._typed import type_with_na
+from ._support import _typed
 
 
 def modes_of(rows: pd.DataFrame, dropna: bool) -> pd.DataFrame:
@@ -27,7 +25,7 @@ def modes_of(rows: pd.DataFrame, dropna: bool) -> pd.DataFrame:
     made = rows.mode(dropna=dropna)
     for i, of in enumerate(rows.dtypes):
         if of.kind in "iu" and made.iloc[:, i].dtype.kind == "f":
-            made.isetitem(i, rows.iloc[:, i].mode().astype(type_with_na(of)).reindex(made.index))
+            made.isetitem(i, rows.iloc[:, i].mode().astype(_typed.type_with_na(of)).reindex(made.index))
     return made
 
 
@@ -68,14 +66,14 @@ def matrix_of(parts: pd.DataFrame, names: pd.Index, is_corr: bool, min_periods: 
 
 def check_numbers(name: str, rows: Any, advice: str) -> None:
     """Says which column has no numbers, as pandas needs them.   Errors: ValueError, TypeError."""
-    if all(isinstance(of, np.dtype) and of.kind in NUMBERS for of in rows._types()):
+    if all(isinstance(of, np.dtype) and of.kind in _reductions.NUMBERS for of in rows._types()):
         return
     try:
         rows._example().to_numpy(float, na_value=np.nan)
     except (ValueError, TypeError) as problem:
         kind = TypeError if isinstance(problem, TypeError) else ValueError
         for column, of in zip(rows._names(), rows._types()):
-            if of.kind not in NUMBERS:
+            if of.kind not in _reductions.NUMBERS:
                 raise kind(f"{name}: column {column!r} is {of}, and numbers are needed: {advice}") from None
         raise
 
@@ -86,8 +84,8 @@ def rank_correlations(rows: pd.DataFrame, method: str, min_periods: int, axis: A
 
 def related(rows: Any, is_corr: bool, min_periods: int | None, ddof: int = 1) -> Any:
     """The matrix of the columns' covariances or correlations."""
-    if has_pair_kernels(rows):
-        return pair_matrix(rows, is_corr, min_periods)
+    if _pair_sums.has_pair_kernels(rows):
+        return _pair_sums.pair_matrix(rows, is_corr, min_periods)
     names = rows.columns
     found = rows.map_partitions(pairs).repartition(npartitions=1)
     example = matrix_of(pairs(rows._example()), names, is_corr, 1)
@@ -105,11 +103,11 @@ def of_both(name: str, column: Any, other: Any, min_periods: int | None, method:
         raise TypeError(f"expected a lazy column, not {type(other).__name__}")
     for one in (column, other):
         check_numbers(name, one, "convert it with astype(float)")
-    both = side_by_side(with_rows_of_first([column, other]), ["a", "b"])
-    if method == "pearson" and has_pair_kernels(both):
-        return pair_scalar(both, name == "corr", min_periods, ddof)
+    both = side_by_side(_rowwise.with_rows_of_first([column, other]), ["a", "b"])
+    if method == "pearson" and _pair_sums.has_pair_kernels(both):
+        return _pair_sums.pair_scalar(both, name == "corr", min_periods, ddof)
     matrix = both.corr(method, min_periods) if name == "corr" else related(both, False, min_periods, ddof)
-    return reduced(matrix.map_partitions(second_of_first), "first")
+    return _scalar_results.reduced(matrix.map_partitions(second_of_first), "first")
 
 
 def check_method(method: str) -> None:
@@ -127,4 +125,4 @@ def corrwith(rows: Any, other: Any, axis: Any, drop: bool, method: str, numeric_
     if hasattr(other, "columns") and not drop:
         from ._operations._by_column import literal
         found |= {name: literal(float("nan")) for name in [*rows._names(), *other._names()] if name not in found}
-    return one_row(found)
+    return _scalar_results.one_row(found)

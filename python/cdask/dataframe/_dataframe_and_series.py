@@ -21,19 +21,17 @@ from .._conversion._pandas_schema import arrow_of, restoring, with_none_columns
 from .._support import _shown
 from .._support._pandas_versions import IS_PANDAS_2
 from ..delayed import delayed
+from ._calls import _narrow_integers
 from ._calls._arguments import name_list, refuse
 from ._calls._hive_keys import tell_of_strings
-from ._calls._narrow_integers import for_blocks
 from ._expression._index_levels import level_called
 from ._expression._kinds import RowsBase, new_collection, new_scalar
 from ._formats import _sql_writing, _writing
 from ._formats._file_systems import with_storage
-from ._functions import _mapped
-from ._functions._level_alignment import aligned
-from ._functions._meta import example_of_schema, without_words
-from ._functions._rowwise import rowwise_or_aligned
+from ._functions import _level_alignment, _mapped, _meta, _rowwise
 from ._operations import (
     _agg,
+    _arrow_stream,
     _astype,
     _clip_round,
     _combine,
@@ -44,9 +42,11 @@ from ._operations import (
     _isin,
     _levels,
     _map_partitions,
+    _memory_usage,
     _missing,
     _partitions,
     _plot,
+    _quantile_describe,
     _renaming,
     _replace,
     _reset_index,
@@ -58,7 +58,6 @@ from ._operations import (
     _where,
 )
 from ._operations._aligned import Side
-from ._operations._arrow_stream import stream_of
 from ._operations._at_iat import Value, first_moment, label_of
 from ._operations._by_pandas import NOT_GIVEN, row_by_row, unless
 from ._operations._dask_collections import dask_rows, to_bag, unchanged
@@ -66,10 +65,8 @@ from ._operations._foreign import Foreign
 from ._operations._group_keys import grouped, keys_of
 from ._operations._lazy_array import Array, array_of
 from ._operations._loc import Loc
-from ._operations._memory_usage import bytes_per_partition
 from ._operations._operators import Operators
 from ._operations._partitions import Partitions
-from ._operations._quantile_describe import described
 from ._operations._time_keys import bins_of, is_time_grouper
 from ._scalars import Scalar
 from ._support import _pipe
@@ -229,7 +226,7 @@ class Rows(RowsBase, Foreign, Operators):
 
         Partitions are computed as the reader asks for them. Any other index is the last column. After a filter,
         ``reset_index(drop=True)`` leaves it out. A Series is a table of one column."""
-        return stream_of(self, requested_schema)
+        return _arrow_stream.stream_of(self, requested_schema)
 
     # ---- Indexing and iteration ----
 
@@ -716,7 +713,7 @@ class Rows(RowsBase, Foreign, Operators):
         {'count': 4.0, 'mean': 4.75, 'max': 8.0}
         """
         options = {"include": include, "exclude": exclude} if hasattr(self, "columns") else {}
-        return described(self, percentiles, **options)
+        return _quantile_describe.described(self, percentiles, **options)
 
     def nunique_approx(self, split_every: Any = None) -> Scalar:
         """Counts the distinct rows. The count is exact.
@@ -1026,8 +1023,8 @@ class Rows(RowsBase, Foreign, Operators):
         """
         options = {"join": join, "axis": axis, "fill_value": fill_value, "level": level}
         is_as_operators = join == "outer" and fill_value is None and axis not in (1, "columns")
-        sides = aligned(self, other, level) if is_as_operators else (self, other)
-        left, right = (rowwise_or_aligned(Side(number, options), *sides) for number in (0, 1))
+        sides = _level_alignment.aligned(self, other, level) if is_as_operators else (self, other)
+        left, right = (_rowwise.rowwise_or_aligned(Side(number, options), *sides) for number in (0, 1))
         return left, right
 
     @in_place
@@ -2055,7 +2052,7 @@ class Rows(RowsBase, Foreign, Operators):
         Series
             Indexed by partition number.
         """
-        return bytes_per_partition(self, index, deep)
+        return _memory_usage.bytes_per_partition(self, index, deep)
 
     def clear_divisions(self) -> Self:
         """Returns the same data with unknown divisions.
@@ -2126,7 +2123,7 @@ class Rows(RowsBase, Foreign, Operators):
         list of Delayed
         """
         need_first_types()
-        rows = for_blocks(self)
+        rows = _narrow_integers.for_blocks(self)
         first, *later = _replay.history(rows._types())
         return [delayed(_mapped.narrowed)(part, first) if later else delayed(part) for part in rows.partitions]
 
@@ -2586,12 +2583,12 @@ class Rows(RowsBase, Foreign, Operators):
     @property
     def _meta(self) -> Any:
         """A pandas object without rows that has the names and dtypes, as in Dask."""
-        return without_words(example_of_schema(self), keeps_real=True)
+        return _meta.without_words(_meta.example_of_schema(self), keeps_real=True)
 
     @property
     def _meta_nonempty(self) -> Any:
         """The same with two made-up rows."""
-        return example_of_schema(self)
+        return _meta.example_of_schema(self)
 
     @property
     def _received(self) -> Any:

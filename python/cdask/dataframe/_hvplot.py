@@ -5,7 +5,6 @@ from typing import Any
 
 from .._support._after_import import after_import
 from .._support._pandas_versions import is_str
-from .extensions import register_dataframe_accessor, register_series_accessor
 
 
 def plots_of(rows: Any) -> Any:
@@ -19,6 +18,7 @@ def plots_of(rows: Any) -> Any:
 
 
 def add_accessor() -> None:
+    from .extensions import register_dataframe_accessor, register_series_accessor
     register_dataframe_accessor("hvplot")(plots_of)
     register_series_accessor("hvplot")(plots_of)
 

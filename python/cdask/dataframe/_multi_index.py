@@ -14,12 +14,11 @@ from .._conversion._pandas_schema import restoring
 from ._calls._same_rows import is_beside, side_by_side
 from ._expression._index_levels import level_position, levels_of
 from ._expression._kinds import MultiIndexBase, constructs, new_collection
+from ._functions import _rowwise
 from ._functions._numbered import is_for_rows, paired_if_index, placed
-from ._functions._rowwise import rowwise
-from ._operations._concat import index_objects
+from ._operations import _concat, _scalar_results
 from ._operations._foreign import Foreign
 from ._operations._operators import Operators
-from ._operations._scalar_results import reduced
 
 if TYPE_CHECKING:
     from ._index import Index
@@ -39,9 +38,9 @@ def comparison(name: str) -> Callable[[MultiIndex, Any], Any]:
     def method(self: MultiIndex, other: Any) -> Any:
         level = levels_of(self)[0]
         if isinstance(other, MultiIndex) and is_beside(level, levels_of(other)[0]):
-            return rowwise(compared_tuples, level, name, meta=pd.Series([True])).values
+            return _rowwise.rowwise(compared_tuples, level, name, meta=pd.Series([True])).values
         other = placed(level, other) if is_for_rows(other) and not isinstance(other, tuple) else paired_if_index(level, other)
-        return rowwise(compared_tuples, level, name, other, meta=pd.Series([True])).values
+        return _rowwise.rowwise(compared_tuples, level, name, other, meta=pd.Series([True])).values
     return method
 
 
@@ -122,7 +121,7 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
         -------
         Series
         """
-        return index_objects(self).rename(name)
+        return _concat.index_objects(self).rename(name)
 
     def min(self) -> Any:
         """The least tuple.
@@ -148,7 +147,7 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
 
     def _first(self, ascending: bool) -> Any:
         row = levels_of(self)[0].sort_index(ascending=ascending).head(1, npartitions=-1, compute=False)
-        return reduced(index_objects(row), "first")
+        return _scalar_results.reduced(_concat.index_objects(row), "first")
 
     def get_level_values(self, level: int | str) -> Index:
         """One level.
@@ -268,7 +267,7 @@ class MultiIndex(MultiIndexBase, Foreign, Operators):
         if level is not None:
             return self.get_level_values(level).to_series().isin(values).values
         tuples = [] if defers_operand(values) else list(iter(values))
-        return rowwise(is_among, levels_of(self)[0], tuples, meta=pd.Series([True])).values
+        return _rowwise.rowwise(is_among, levels_of(self)[0], tuples, meta=pd.Series([True])).values
 
     def duplicated(self, keep: str | bool = "first") -> Any:
         """Whether each tuple is a repetition.

@@ -7,6 +7,7 @@ import re
 import sys
 from collections import ChainMap
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from types import FunctionType
 from typing import Any
 
 import numpy as np
@@ -65,9 +66,9 @@ def record_calls(module: dict[str, Any]) -> None:
     showing_labels = {name: vars(frame)[name] for name in SHOWING_LABELS}
     for owner in {base for kind in kinds for base in kind.__mro__ if base is Lazy or base.__module__.startswith(__package__)}:
         for name, member in list(vars(owner).items()):
-            if is_recorded(name) and inspect.isfunction(member):
+            if type(member) is FunctionType and is_recorded(name):
                 setattr(owner, name, recorded_method(name, member))
-            elif is_recorded(name) and type(member) is property:
+            elif type(member) is property and is_recorded(name):
                 setattr(owner, name, recorded_property(name, member))
             elif name == "__getattr__" and owner not in (frame, module["Series"], module["Scalar"]):
                 setattr(owner, name, recorded_lookup(member))

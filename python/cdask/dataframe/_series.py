@@ -21,11 +21,12 @@ from ._calls._native import size_of
 from ._calls._same_rows import side_by_side
 from ._dataframe_and_series import Rows
 from ._expression._kinds import SeriesBase, constructs
+from ._functions import _meta
 from ._functions._dispatch import on_all_rows
-from ._functions._meta import example, example_index
 from ._functions._numbered import keeping_arrays
 from ._operations import (
     _apply,
+    _arrow_stream,
     _combine,
     _duplicates_unique,
     _indexing,
@@ -33,13 +34,16 @@ from ._operations import (
     _missing,
     _monotonic,
     _nlargest_argmax,
+    _ordered_categories,
+    _pivot,
+    _quantile_describe,
     _reductions,
     _renaming,
+    _scalar_results,
     _transformed,
     _value_counts,
 )
 from ._operations._accessors import dt_of, str_of
-from ._operations._arrow_stream import pandas_batches
 from ._operations._by_pandas import row_by_row, unless
 from ._operations._categorical import Categories
 from ._operations._dt_accessor import Datetimes
@@ -48,11 +52,6 @@ from ._operations._lists import exploded, objects_like
 from ._operations._nested_columns import Lists, Structs
 from ._operations._object_keys import as_key, sort_key
 from ._operations._operators import Operators
-from ._operations._ordered_categories import as_ranks
-from ._operations._pivot import unstack
-from ._operations._quantile_describe import parts_of, quantile, quantiles
-from ._operations._renaming import Affixed, relabelled
-from ._operations._scalar_results import reduced, reduced_by_pandas
 from ._operations._str_accessor import Texts
 from ._scalars import Scalar
 from ._support._earlier_calls import OF_REDUCTION, OF_SERIES_NUNIQUE, OF_SERIES_RENAME, OF_SPREAD, also_as
@@ -314,7 +313,7 @@ class Series(SeriesBase, Rows):
         -------
         iterator
         """
-        return (item for part in pandas_batches(self) for item in part.items())
+        return (item for part in _arrow_stream.pandas_batches(self) for item in part.items())
 
     # ---- Binary operators ----
 
@@ -711,7 +710,7 @@ class Series(SeriesBase, Rows):
         -------
         Scalar
         """
-        return reduced(self, "median")
+        return _scalar_results.reduced(self, "median")
 
     def median_approximate(self, method: str = "default") -> Scalar:
         """The same as :meth:`median`. The result is exact.
@@ -745,10 +744,12 @@ class Series(SeriesBase, Rows):
         Scalar, or Series indexed by `q` if `q` is a list
         """
         if method in ("lower", "higher", "midpoint", "nearest"):
-            return on_all_rows("quantile", self, q, method) if np.ndim(q) else reduced_by_pandas(self, "quantile", q, method)
+            if np.ndim(q):
+                return on_all_rows("quantile", self, q, method)
+            return _scalar_results.reduced_by_pandas(self, "quantile", q, method)
         _corr_cov.check_method(method)
-        parts = parts_of(q)
-        return quantile(self, parts[0]) if np.ndim(q) == 0 else quantiles(self, parts)
+        parts = _quantile_describe.parts_of(q)
+        return _quantile_describe.quantile(self, parts[0]) if np.ndim(q) == 0 else _quantile_describe.quantiles(self, parts)
 
     def mode(self, dropna: bool = True, split_every: Any = None) -> Series:
         """Returns the most frequent values.
@@ -1244,7 +1245,7 @@ class Series(SeriesBase, Rows):
         -------
         Series
         """
-        values = as_ranks(self) if self.dtype == "category" else sort_key(self, True)
+        values = _ordered_categories.as_ranks(self) if self.dtype == "category" else sort_key(self, True)
         options = _abi.dk_rank_options(str(method).encode(), str(na_option).encode(), not ascending, bool(pct))
         found = self._like(_abi.dk_rank(values._frame, options))
         return found.astype("Float64") if is_nullable(self.dtype) and not IS_PANDAS_2 else found
@@ -1320,7 +1321,7 @@ class Series(SeriesBase, Rows):
         -------
         Series
         """
-        return relabelled(self, Affixed(prefix, ""))
+        return _renaming.relabelled(self, _renaming.Affixed(prefix, ""))
 
     def add_suffix(self, suffix: str) -> Series:
         """Adds a suffix to the index values.
@@ -1335,7 +1336,7 @@ class Series(SeriesBase, Rows):
         -------
         Series
         """
-        return relabelled(self, Affixed("", suffix))
+        return _renaming.relabelled(self, _renaming.Affixed("", suffix))
 
     # ---- Missing data ----
 
@@ -1487,7 +1488,7 @@ class Series(SeriesBase, Rows):
         ValueError
             The index has a single level.
         """
-        return unstack(self, level, fill_value, sort)
+        return _pivot.unstack(self, level, fill_value, sort)
 
     def explode(self, ignore_index: bool = False) -> Series:
         """Expands each list to one row per element. Values that are not lists stay unchanged.
@@ -1533,13 +1534,13 @@ class Series(SeriesBase, Rows):
     # ---- For the layers below ----
 
     def _example(self) -> Any:
-        index = example_index(self._frame)
+        index = _meta.example_index(self._frame)
         if is_extension(self.dtype):  # nobody can make up its values
             first = pd.array([], self.dtype) if _replay.defers_reading() else self._head(1, self.npartitions).array
             return pd.Series(first.take([len(first) - 1] * 2, allow_fill=True), index, name=self.name)
         if _carried.is_objects(self.dtype):
             return objects_like(self, index)
-        return example(self.dtype, index).rename(self.name)
+        return _meta.example(self.dtype, index).rename(self.name)
 
     _kept = keeping_arrays(Rows._kept)
 

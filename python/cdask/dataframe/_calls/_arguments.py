@@ -19,7 +19,7 @@ from ..._conversion import _carried, _labels, _logical
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._conversion._lineage import lineage
 from ...delayed import Delayed
-from ._from_memory import from_pandas
+from . import _from_memory
 
 EPOCH, NEAR_YEARS = datetime.datetime(1970, 1, 1), range(1678, 2262)  # all of which nanoseconds hold
 WITHOUT_LITERAL = pd.Period, pd.Interval, pd.offsets.BaseOffset, complex, np.complexfloating, Fraction, enum.Enum, os.PathLike
@@ -133,7 +133,7 @@ def operand(value):
     if isinstance(value, _lifetime.Lazy):
         return value
     if isinstance(value, (pd.DataFrame, pd.Series)):
-        return from_pandas(value, sort=False)
+        return _from_memory.from_pandas(value, sort=False)
     return _lifetime.Lazy(literal(value))
 
 
@@ -150,7 +150,7 @@ def of_all_rows(value):
         midnight = operand(value)
         return _lifetime.Lazy(_abi.dk_astype(midnight._frame, _abi.dk_type_named(b"date")))
     if lacks_literal(value):
-        row = from_pandas(pd.Series(value, index=[0]), npartitions=1)
+        row = _from_memory.from_pandas(pd.Series(value, index=[0]), npartitions=1)
         return _lifetime.Lazy(_abi.dk_first(row._frame))
     if isinstance(value, np.generic) and (value.dtype.kind in "iu" or value.dtype == np.float32):
         number = operand(value)

@@ -11,7 +11,7 @@ from ..._conversion._type_info import is_categorical
 from .._expression._builders import column_of
 from .._expression._index_levels import levels_of
 from .._expression._kinds import SeriesBase
-from .._types._categories import categories_like, is_category
+from .._types import _categories
 from ._arguments import operand
 from ._native import made_of
 
@@ -53,7 +53,7 @@ def tell_of_strings(rows: Any, index: pd.Index | None = None, made: Any = None) 
 def beside_columns(columns: list[Any]) -> list[Any]:
     """Columns that go into one. Such keys among them are integers if another has numbers."""
     are_keys = list(map(is_integer_key, columns))
-    others = (categories_like(column) if is_category(column) else column
+    others = (_categories.categories_like(column) if _categories.is_category(column) else column
               for column, is_key in zip(columns, are_keys, strict=True) if not is_key)
     if not any(are_keys) or not any(other.dtype.kind in "iuf" for other in others):
         return columns

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 
 from ..._support._pandas_versions import STR
-from ._from_memory import from_pandas
+from . import _from_memory
 
 LISTS = (list, tuple, set, frozenset, range, np.ndarray, pd.Series, pd.Index, pd.api.extensions.ExtensionArray)
 
@@ -28,6 +28,6 @@ def as_series(values: Any) -> Any:
                 return None
         else:
             return None
-        return from_pandas(series.reset_index(drop=True).rename(None), sort=False)
+        return _from_memory.from_pandas(series.reset_index(drop=True).rename(None), sort=False)
     except (TypeError, ValueError, OverflowError):  # such as surrogates, or timestamps beyond the range of nanoseconds
         return None

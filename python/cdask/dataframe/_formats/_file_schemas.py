@@ -8,7 +8,7 @@ import pandas as pd
 import pyarrow as pa
 
 from ..._conversion import _nested
-from .._functions._rowwise import rowwise
+from .._functions import _rowwise
 from .._operations._nested_columns import with_suffix
 from ._file_types import is_foreign
 
@@ -81,7 +81,7 @@ def with_extensions(rows: Any, fields: list[pa.Field]) -> Any:
     """The dataframe with objects in those of the columns that have extension types."""
     def objects(column: Any, of: pa.DataType) -> Any:
         stored = with_suffix(column, _nested.ARROW) if _nested.name_of(column.dtype) else column
-        return rowwise(extension_objects, stored, of, meta=pd.Series([["a"]], name=column.name))
+        return _rowwise.rowwise(extension_objects, stored, of, meta=pd.Series([["a"]], name=column.name))
 
     columns = {field.name: objects(rows[field.name], field.type) for field in fields if _nested.has_extension(field.type)}
     return rows._assigned(columns) if columns else rows

@@ -3,18 +3,18 @@ from __future__ import annotations
 
 import functools
 import importlib.util
-import inspect
 import os
 import re
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar, cast
 
 from ..._binding._signals import interruptible
+from ..._support._redact import positional_names
+from . import _storage_options
 from ._storage import Storage, Url, is_url
-from ._storage_options import foreign_options, native_options
 
 Function = TypeVar("Function", bound=Callable[..., Any])
-CHAIN = re.compile(r"[\w+.-]+(::[\w+.-]+)+://")
+CHAIN = r"[\w+.-]+(::[\w+.-]+)+://"
 BY_NAME = (None, "fsspec", "arrow", "pyarrow")
 FILE_READERS = ("read_csv", "read_table", "read_fwf", "read_json", "read_hdf")  # which take no folders
 NOT_ITERATED = (str, bytes, list, tuple, os.PathLike)  # an HDFStore is a path, and iterates over its keys
@@ -58,7 +58,7 @@ def of_object(call: str, system: Any) -> tuple[Any, str]:
 
 def is_address(path: Any) -> bool:
     """Also a chain of fsspec, such as simplecache::s3://bucket/key."""
-    return isinstance(path, str) and "://" in path and (is_url(path) or CHAIN.match(path) is not None)
+    return isinstance(path, str) and "://" in path and (is_url(path) or re.match(CHAIN, path) is not None)
 
 
 def in_fsspec(system: Any, paths: list[str]) -> tuple[list[str], Storage]:
@@ -86,14 +86,14 @@ def is_served(storage: Storage, urls: list[str]) -> bool:
 
 def of_urls(call: str, urls: list[str], storage_options: Any) -> tuple[list[str], Storage]:
     addresses = list(filter(is_address, urls))
-    options = native_options(addresses, storage_options or {}, call not in FILE_READERS)
+    options = _storage_options.native_options(addresses, storage_options or {}, call not in FILE_READERS)
     if options is not None and is_served(storage := Storage(options), addresses):
         return urls, storage
     try:
         from fsspec.core import url_to_fs
         found = [url_to_fs(one, **(storage_options or {})) for one in urls]
     except ImportError as error:
-        if names := foreign_options(addresses, storage_options or {}, call not in FILE_READERS):
+        if names := _storage_options.foreign_options(addresses, storage_options or {}, call not in FILE_READERS):
             package = "s3fs" if addresses[0].startswith("s3") else "fsspec[http]"
             raise ImportError(f"{call}: the storage option {names[0]} needs {package}: pip install '{package}'") from error
         if (error.name or "").partition(".")[0] != "fsspec":
@@ -124,11 +124,10 @@ def place_of(call: str, paths: list[str], filesystem: Any, storage_options: Any)
 def with_storage(function: Function) -> Function:
     """Decorates a reader or writer whose first parameter has its paths. It takes `storage_options` and `filesystem` away, and
     calls the function with URLs of the storage that is in use meanwhile."""
-    names = [name for name, one in inspect.signature(function).parameters.items() if one.kind is one.POSITIONAL_OR_KEYWORD]
-    path_name = names[names[0] == "self"]
-
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
+        names = positional_names(function)
+        path_name = names[names[0] == "self"]
         positional, rest = dict(zip(names, args)), args[len(names):]
 
         def exchange(name: str, value: Any) -> Any:

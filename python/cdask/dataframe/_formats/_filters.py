@@ -12,8 +12,8 @@ import pandas as pd
 import pyarrow.compute as pc
 
 from ..._support._pandas_versions import STR
+from .._types import _categories
 from .._types._arrow_backed import has_instants, parsed_instant, takes_nulls_for_na
-from .._types._categories import dtype_of
 
 COMPARISONS: dict[str, Callable[[Any, Any], Any]] = {
     "=": operator.eq, "==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt,
@@ -84,7 +84,7 @@ def comparable(column: Any, how: str, value: Any) -> tuple[Any, Any]:
     if isinstance(column.dtype, pd.CategoricalDtype):
         if isinstance(one, (datetime.date, np.datetime64)):  # which datetime and Timestamp are, too
             return column.astype(STR).astype("datetime64[us]"), value
-        if how in ("<", "<=", ">", ">=") and not ((dtype := dtype_of(column)).ordered and one in dtype.categories):
+        if how in ("<", "<=", ">", ">=") and not ((dtype := _categories.dtype_of(column)).ordered and one in dtype.categories):
             return column.astype(STR if isinstance(one, str) else "float64"), value
     elif isinstance(column.dtype, np.dtype) and column.dtype.kind in "iu" and isinstance(one, str):
         return column, list(map(number_in, value)) if how in ("in", "not in") else number_in(value)

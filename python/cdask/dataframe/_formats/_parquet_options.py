@@ -14,8 +14,8 @@ import pyarrow as pa
 from ..._conversion import _carried
 from ..._conversion._retyping import with_type
 from .._calls._arguments import refuse
-from .._functions._rowwise import rowwise
-from .._operations._concat import concat
+from .._functions import _rowwise
+from .._operations import _concat
 from ._file_types import index_columns, notes_of
 from ._listing import PARQUET_ENDINGS, rows_of_partitions
 
@@ -70,7 +70,7 @@ def pickled_datetimes(times: pd.Series) -> pd.Series:
 
 def as_datetimes(column: Any) -> Any:
     """Lazy timestamps as objects of Python's."""
-    return with_type(rowwise(pickled_datetimes, column), _carried.OBJECTS)
+    return with_type(_rowwise.rowwise(pickled_datetimes, column), _carried.OBJECTS)
 
 
 def with_asked_dtypes(rows: Any, schema: pa.Schema, index: Sequence[str], options: Mapping[str, Any] | None) -> Any:
@@ -117,4 +117,4 @@ def joined_in_folders(rows: Any, unjoined: Any, keys: pd.DataFrame, key: str, co
         chosen = list(run)
         count = count_of(list(dict.fromkeys(paths[i] for i in chosen)))
         pieces.append(rows.partitions[chosen].repartition(npartitions=min(count, len(chosen))))
-    return concat(pieces)
+    return _concat.concat(pieces)

@@ -10,10 +10,8 @@ from collections.abc import Callable
 from typing import Any
 
 from .._calls._gaps import for_function, places_with_gaps
-from ._checked_method import CheckedMethod
-from ._gather import tell_of_gathering, with_all_rows
+from . import _checked_method, _gather, _rowwise
 from ._methods import Method
-from ._rowwise import rowwise
 
 
 def dispatch(native: Callable[[], Any], by_pandas: Callable[[], Any]) -> Any:
@@ -46,7 +44,7 @@ def attempt(native: Callable[..., Any], *args: Any) -> Any:
 def on_partitions(name: str, rows: Any, *args: Any, **kwargs: Any) -> Any:
     """pandas' method `name`, such as "clip" or "str.cat", whose result for a row depends on no other row."""
     accessor, _, name = name.rpartition(".")
-    return rowwise(Method(accessor or None, name), rows, *args, **kwargs)
+    return _rowwise.rowwise(Method(accessor or None, name), rows, *args, **kwargs)
 
 
 def arithmetic_on_partitions(name: str, rows: Any, *args: Any, backed: frozenset[int] = frozenset(), **kwargs: Any) -> Any:
@@ -54,11 +52,12 @@ def arithmetic_on_partitions(name: str, rows: Any, *args: Any, backed: frozenset
     Arrow-backed types `backed` take part."""
     rows = for_function(rows)
     places = places_with_gaps(rows, backed)
-    return rowwise(CheckedMethod(name, [places, *[{}] * len(args)]) if places else Method(None, name), rows, *args, **kwargs)
+    method = _checked_method.CheckedMethod(name, [places, *[{}] * len(args)]) if places else Method(None, name)
+    return _rowwise.rowwise(method, rows, *args, **kwargs)
 
 
 def on_all_rows(name: str, rows: Any, *args: Any, **kwargs: Any) -> Any:
     """pandas' method `name`, called once. The user is told, because the rows have to fit into one task."""
-    made = with_all_rows(Method(None, name), rows, *args, **kwargs)
-    tell_of_gathering(name, rows)
+    made = _gather.with_all_rows(Method(None, name), rows, *args, **kwargs)
+    _gather.tell_of_gathering(name, rows)
     return made

@@ -16,14 +16,14 @@ from ..._conversion._extensions import Extension, is_extension
 from ..._conversion._inference import types_of, unclear_columns
 from ..._conversion._pandas_schema import as_for_user
 from ..._on_dask._dask_protocol import is_dask_collection
-from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, is_str
+from ..._support._pandas_versions import ARE_STRINGS_OBJECTS, STR, TIME_UNIT, is_str
 from ..._binding._warnings import advise
 
 EXAMPLES = {"b": [True, False], "i": [1, 2], "u": [1, 2], "f": [1.5, 2.5],
-            "M": pd.to_datetime(["2000-01-01", "2000-01-02"]),
-            "m": pd.to_timedelta(["1D", "2D"])}
+            "M": pd.DatetimeIndex(np.array(["2000-01-01", "2000-01-02"], f"M8[{TIME_UNIT}]")),
+            "m": pd.TimedeltaIndex(np.array([1, 2], "m8[D]").astype(f"m8[{TIME_UNIT}]"))}
 STRINGS = pd.array(["foo", "foo"], STR)
-MADE_UP = pd.Index(["foo"])  # in place of unknown categories
+MADE_UP = pd.Index(["foo"], STR)  # in place of unknown categories
 UNKNOWN_IN_DASK = "__UNKNOWN_CATEGORIES__"
 WIDER = {np.dtype("float16"): "float32", np.dtype("M8"): "M8[ns]", np.dtype("m8"): "m8[ns]", np.dtype("U"): "str"}
 

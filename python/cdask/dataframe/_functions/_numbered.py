@@ -9,12 +9,12 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _labels
-from .._calls._from_memory import from_pandas
+from .._calls import _from_memory
 from .._calls._native import size_of
 from .._calls._same_rows import is_filtered_from
 from .._expression._kinds import MultiIndexBase, RowsBase, SeriesBase
 from .._support._in_place import Function
-from ._rowwise import rowwise
+from . import _rowwise
 
 
 def numbers_of(rows: Any) -> Any:
@@ -57,12 +57,12 @@ def placed(rows: Any, values: Any, name: Any = None) -> Any:
     """A lazy column of `values`, the first of which belongs to the first row. Computing it is a ValueError if there are more of
     them than rows, or less, which gives the column this name."""
     column = pd.Series(values if isinstance(values, (np.ndarray, pd.api.extensions.ExtensionArray)) else list(values))
-    return placed_like(rows, from_pandas(column, npartitions=1, sort=False), name)
+    return placed_like(rows, _from_memory.from_pandas(column, npartitions=1, sort=False), name)
 
 
 def placed_like(rows: Any, column: Any, name: Any = None) -> Any:
     """The same of a lazy column that has rows of its own."""
-    return rowwise(Placed(name), numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
+    return _rowwise.rowwise(Placed(name), numbers_of(rows), column, size_of(rows), meta=pd.Series(dtype=column.dtype))
 
 
 def as_array(made: Any) -> Any:
@@ -105,7 +105,7 @@ def paired_if_index(rows: Any, other: Any) -> Any:
     if is_filtered_from(rows, column) or is_series and is_filtered_from(column, rows):
         return column
     place = PlacedSeries(None) if is_series else Placed(None)
-    return rowwise(place, numbers_of(rows), column, size_of(rows), meta=column._meta_nonempty).rename(other.name)
+    return _rowwise.rowwise(place, numbers_of(rows), column, size_of(rows), meta=column._meta_nonempty).rename(other.name)
 
 
 def paired_operands(left: Any, right: Any) -> tuple[Any, Any]:

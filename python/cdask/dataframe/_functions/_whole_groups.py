@@ -15,7 +15,8 @@ from .._expression._builders import renamed
 from .._expression._index_levels import levels_of
 from .._expression._kinds import new_frame
 from .._support._typed import type_of
-from ._dispatch import attempt, dispatch, tell_of_gathering
+from ._dispatch import attempt, dispatch
+from ._gather import tell_of_gathering
 from ._meta import example
 from ._rowwise import rowwise
 

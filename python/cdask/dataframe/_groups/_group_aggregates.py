@@ -20,10 +20,9 @@ from .._operations._duplicates_unique import spread_out
 from .._operations._group_keys import grouped
 from .._operations._nested_columns import as_python_numbers, suffix_of_lists, with_suffix
 from .._support._in_place import Function
+from . import _group_recipes, _grouped_rows
 from ._group_builtins import aggregated_by_builtin, composed_of_builtins, is_collected_natively
 from ._group_labels import OF_NOTHING
-from ._group_recipes import aggregate, by_name, composed
-from ._grouped_rows import reduced, without_dasks
 
 if TYPE_CHECKING:
     from .._expression._typing import Aggregate
@@ -186,8 +185,8 @@ def aggregated(groups: Any, func: Any, args: tuple, named: dict[str, Any]) -> An
     if callable(func):
         from ._group_translation import reduced_natively
         made = None if args or named.keys() - {"meta"} else aggregated_by_builtin(groups, func, named.get("meta"))
-        made = reduced_natively(groups, "agg", func, args, *without_dasks(named)) if made is None else made
-        return reduced(groups, "agg", (func, *args), named) if made is None else made
+        made = reduced_natively(groups, "agg", func, args, *_grouped_rows.without_dasks(named)) if made is None else made
+        return _grouped_rows.reduced(groups, "agg", (func, *args), named) if made is None else made
     made = aggregated_in_parts(groups, func, args, named)
     return _axes.with_names_of(made, groups._rows) if isinstance(func, list) or is_flat_dict(func) else made
 
@@ -207,7 +206,7 @@ def aggregated_in_parts(groups: Any, func: Any, args: tuple, named: dict[str, An
     if any(callable(one) for _, _, one in parts):
         together = composed_of_builtins(groups, [part[1:] for part in parts])
     else:
-        together = composed(groups, [(column, one, {}) for _, column, one in parts])
+        together = _group_recipes.composed(groups, [(column, one, {}) for _, column, one in parts])
     if together:
         return together.labelled([label for label, _, _ in parts])
     from ._group_translation import of_parts
@@ -221,7 +220,7 @@ def by_pandas(groups: Any, parts: list[tuple[Any, Any, Any]], args: tuple, named
     read = list(dict.fromkeys(column for _, column, _ in parts))
     if parts and not groups._is_series and read != groups._own()._names():
         groups = groups[read]  # pandas gets only the columns that are named, also of the keys
-    return reduced(groups, "agg", args, named)
+    return _grouped_rows.reduced(groups, "agg", args, named)
 
 
 def with_arguments(groups: Any, func: Any, parts: list[tuple[Any, Any, Any]], args: tuple, named: dict[str, Any]) -> Any:
@@ -235,7 +234,7 @@ def with_arguments(groups: Any, func: Any, parts: list[tuple[Any, Any, Any]], ar
     args, options = further_arguments(SeriesGroupBy, func, args, options)
     if not args and not options and ("meta" not in named or all(is_plain(one) for _, _, one in parts)):
         return aggregated(groups, func, (), {})
-    if together := None if args else composed(groups, [(column, one, options) for _, column, one in parts]):
+    if together := None if args else _group_recipes.composed(groups, [(column, one, options) for _, column, one in parts]):
         return together.labelled([label for label, _, _ in parts])
     return by_pandas(groups, parts, (func, *args), {**options, "meta": named.get("meta")})
 
@@ -248,8 +247,8 @@ def of_kernels(groups: Any, parts: list[tuple[Any, Any, Any]]) -> Any:
 
 def composed_or_reduced(groups: Any, name: str, options: dict[str, Any]) -> Any:
     """An aggregate that the library has no kernel for."""
-    made = aggregate(groups, name=name, **options)
-    return reduced(groups, name, (), options) if made is None else made
+    made = _group_recipes.aggregate(groups, name=name, **options)
+    return _grouped_rows.reduced(groups, name, (), options) if made is None else made
 
 
 AGGREGATES = {"sum": "The sum", "min": "The minimum", "max": "The maximum", "mean": "The mean",
@@ -298,7 +297,7 @@ def aggregate_method(name: str) -> Aggregate:
 
     def method(self: Any, numeric_only: bool = False, *args: Any, **others: Any) -> Any:
         if args:
-            others |= by_name(getattr(pd.api.typing.DataFrameGroupBy, name), (False, *args), {})
+            others |= _group_recipes.by_name(getattr(pd.api.typing.DataFrameGroupBy, name), (False, *args), {})
         if numeric_only and not self._is_series:
             return getattr(self._of_numbers(), name)(**others)
         others = {option: value for option, value in others.items() if value not in DEFAULTS.get(option, ())}

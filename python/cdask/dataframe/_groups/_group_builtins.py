@@ -18,11 +18,9 @@ from ..._conversion import _carried, _logical, _nested
 from ..._support._pandas_versions import IS_PANDAS_2, STR, is_str
 from .._calls._arguments import operand
 from .._calls._native import made_of
-from .._functions._converted_numbers import as_declared_by_meta
-from .._functions._meta import as_described, example_index
-from .._functions._user_meta import mapping_of
+from .._functions import _converted_numbers, _meta, _user_meta
+from . import _group_recipes
 from ._group_labels import is_unobserved
-from ._group_recipes import Composed, Recipe, basic, of_distinct_values, recipe_of
 
 METHODS = "sum min max mean median count nunique std var".split()
 # What gives the result of a method for columns of int64 and float64.
@@ -70,7 +68,7 @@ class OfLists:
         return pd.Series(results, lists.index, self.dtype, lists.name)
 
 
-def of_lists(column: Any, func: Callable) -> Recipe:
+def of_lists(column: Any, func: Callable) -> _group_recipes.Recipe:
     from .._functions._translated_objects import column_of_objects, column_of_strings
     from .._translation._translate import of_values
     from .._translation._values import Untranslatable
@@ -79,45 +77,45 @@ def of_lists(column: Any, func: Callable) -> Recipe:
         with contextlib.suppress(Untranslatable):
             column_of = column_of_strings if is_join(func) else column_of_objects
             return column_of(of_values(lists, func, (), {}, False), lists, function)
-        example = function(pd.Series([column._example().tolist()] * 2, example_index(lists._frame), name=lists.name))
-        return dataclasses.replace(mapping_of(lists, function), build=_abi.dk_map_rows).typed(example)
+        example = function(pd.Series([column._example().tolist()] * 2, _meta.example_index(lists._frame), name=lists.name))
+        return dataclasses.replace(_user_meta.mapping_of(lists, function), build=_abi.dk_map_rows).typed(example)
 
-    return Recipe([(column, "agg", list)], combine)
+    return _group_recipes.Recipe([(column, "agg", list)], combine)
 
 
-def of_python_numbers(groups: Any, column: Any, name: str) -> Recipe | None:
+def of_python_numbers(groups: Any, column: Any, name: str) -> _group_recipes.Recipe | None:
     """Python's sum() skips no NaN, and its min() and max() all but one in the first place."""
     if name != "sum":
-        return Recipe([(column, name)]).only_if([(column.notna(), "first")], lambda is_there: is_there)
+        return _group_recipes.Recipe([(column, name)]).only_if([(column.notna(), "first")], lambda is_there: is_there)
     # Python's integers do not wrap around, and the library checks the sums of those that may have gaps.
-    return basic(groups, made_of("where", column, [operand(True)]), name, skipna=False)
+    return _group_recipes.basic(groups, made_of("where", column, [operand(True)]), name, skipna=False)
 
 
-def builtin_recipe(groups: Any, column: Any, given: Any, method: str) -> Recipe | None:
+def builtin_recipe(groups: Any, column: Any, given: Any, method: str) -> _group_recipes.Recipe | None:
     """Of the function that the `method` of the groups is given. None: it is no such function, or pandas converts its results."""
     func, dtype, allows_containers = unwrapped(given), column.dtype, method != "transform"
     is_wide = dtype in (np.dtype("int64"), np.dtype("float64"))
     is_plain = is_str(dtype) or isinstance(dtype, np.dtype) and dtype.kind in "biuf"
     if func is list and allows_containers and is_collected_natively(dtype):
-        return Recipe([(column, "agg", list)])
+        return _group_recipes.Recipe([(column, "agg", list)])
     if is_plain and allows_containers and (any(func is one for one in CONTAINERS) or is_join(func) and is_str(dtype)):
         return of_lists(column, func)
     from ._group_lists import translated_recipe
     if allows_containers and (made := translated_recipe(groups, column, given)):
         return made
     if (is_wide or is_str(dtype)) and (func is len or func is pd.Series.nunique or func is pd.Series.count):
-        return Recipe([(column, "size" if func is len else func.__name__)])
+        return _group_recipes.Recipe([(column, "size" if func is len else func.__name__)])
     if not is_wide:
         return None
     if func is sum or func is min or func is max:
         if IS_PANDAS_2 and func is given:  # which replaces them by its methods, or in apply() by NumPy's reductions
-            return basic(groups, column, func.__name__, skipna=func is sum or method != "apply")
+            return _group_recipes.basic(groups, column, func.__name__, skipna=func is sum or method != "apply")
         return of_python_numbers(groups, column, func.__name__)
-    return next((basic(groups, column, name) for known, name in OF_METHODS.items() if func is known), None)
+    return next((_group_recipes.basic(groups, column, name) for known, name in OF_METHODS.items() if func is known), None)
 
 
 def composed_of_builtins(groups: Any, parts: list[tuple[Any, Any]], method: str = "agg",
-                         has_meta: bool = False) -> Composed | None:
+                         has_meta: bool = False) -> _group_recipes.Composed | None:
     """`parts` are pairs of a column's name and an aggregate or such a function. None: pandas has to call one of them."""
     rows, keys = groups._rows, groups._keys
     if not keys or not parts or "bins" in groups._options or any(is_unobserved(groups, key) for key in keys):
@@ -127,11 +125,12 @@ def composed_of_builtins(groups: Any, parts: list[tuple[Any, Any]], method: str 
     recipes = []
     for name, func in parts:
         column = rows if groups._is_series else rows[name]
-        recipes.append(builtin_recipe(groups, column, func, method) if callable(func) else recipe_of(groups, column, func))
+        recipes.append(builtin_recipe(groups, column, func, method) if callable(func)
+                       else _group_recipes.recipe_of(groups, column, func))
     if None in recipes:
         return None
     from ._group_lists import OfFunction, Partitioned
-    kind = Partitioned if any(isinstance(recipe, OfFunction) for recipe in recipes) else Composed
+    kind = Partitioned if any(isinstance(recipe, OfFunction) for recipe in recipes) else _group_recipes.Composed
     made = kind(groups, [recipe for recipe in recipes if recipe])
     # Beside such a function, floats are rounded as pandas does it, and `object` in meta means strings until a result corrects it.
     if kind is Partitioned and any(one.dtype.kind == "f" or has_meta and _carried.is_any(one.dtype) for one in made.columns):
@@ -146,8 +145,8 @@ def like_meta(made: Any, meta: Any) -> Any:
     """None: `made` is none, or pandas has to fit it to `meta`."""
     if made is None or meta is None:
         return made
-    example = as_described(meta)
-    return as_declared_by_meta(made, example) if made.ndim == example.ndim == 1 else None
+    example = _meta.as_described(meta)
+    return _converted_numbers.as_declared_by_meta(made, example) if made.ndim == example.ndim == 1 else None
 
 
 def aggregated_by_builtin(groups: Any, func: Any, meta: Any, method: str = "agg") -> Any:
@@ -170,7 +169,7 @@ def unique_values(groups: Any, *args: Any, **options: Any) -> Any:
     """unique(); None: pandas has to compute it."""
     from ._group_lists import unique
     is_plain = groups._is_series and not args and not options
-    return aggregated_by_builtin(of_distinct_values(groups), unique, None) if is_plain else None
+    return aggregated_by_builtin(_group_recipes.of_distinct_values(groups), unique, None) if is_plain else None
 
 
 def transformed_by_builtin(groups: Any, func: Any, meta: Any) -> Any:

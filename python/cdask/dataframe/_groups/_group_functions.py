@@ -14,20 +14,14 @@ from .._calls._same_rows import columns_of as split_columns
 from .._calls._same_rows import side_by_side
 from .._expression._index_levels import levels_of, with_labels
 from .._expression._kinds import new_frame, new_series
-from .._functions._meta import tell_guess_of_groups
-from .._functions._whole_groups import Bound, by_column
-from .._operations._concat import concat
+from .._functions import _meta, _whole_groups
+from .._operations import _concat
 from .._operations._group_keys import grouped
-from .._types._categories import is_ordered
+from .._types import _categories
+from . import _group_columns, _group_recipes, _group_row_options, _group_runs, _group_summaries, _grouped_rows
 from ._group_aggregates import NATIVE, columns_of, in_partitions, natively, plain
 from ._group_builtins import transformed_by_builtin
-from ._group_columns import at_inferred_steps, transformed_by_pandas
 from ._group_labels import are_ordered_by_position, are_sorted, as_visited, has_categories, named_like, positions_of, row_key_of
-from ._group_recipes import RECIPES, aggregate, of_each_column, of_extremes
-from ._group_row_options import accumulated, is_nth, ranked, shifted
-from ._group_runs import SortedGroups
-from ._group_summaries import described
-from ._grouped_rows import ONE_A_ROW, Called, changed, chosen, reduced, without_dasks
 
 if TYPE_CHECKING:
     from .._dataframe import DataFrame
@@ -79,13 +73,14 @@ def with_shifted_index(groups: Any, periods: Any, freq: Any, **options: Any) -> 
         suffix = options.pop("suffix", "")
         parts = [(one, with_shifted_index(groups, one, freq, **options)) for one in periods]
         frames = [(part if part.ndim == 2 else part.to_frame()).add_suffix(f"{suffix}_{one}") for one, part in parts]
-        return concat(frames, axis=1)
+        return _concat.concat(frames, axis=1)
     if freq == "infer":
         times = groups._rows.index.to_series()
-        moved = transformed_by_pandas(groups, times, Bound("transform", at_inferred_steps, periods), times.dtype)
-        *columns, moved = SortedGroups(groups, [*split_columns(groups._rows), moved]).columns
+        step = _whole_groups.Bound("transform", _group_columns.at_inferred_steps, periods)
+        moved = _group_columns.transformed_by_pandas(groups, times, step, times.dtype)
+        *columns, moved = _group_runs.SortedGroups(groups, [*split_columns(groups._rows), moved]).columns
         return with_labels(named_like(groups._rows, columns), lambda _: moved)
-    columns = SortedGroups(groups, split_columns(groups._rows)).columns
+    columns = _group_runs.SortedGroups(groups, split_columns(groups._rows)).columns
     made = named_like(groups._rows, columns).shift(periods, freq=freq, **options)
     return _axes.with_property(made, _axes.FREQUENCY, freq)
 
@@ -111,13 +106,13 @@ def numbered(groups: Any, ascending: bool) -> Series:
     return rows["number"].rename(None)  # type: ignore[no-any-return]
 
 
-def of_columns(groups: Any, kernel: Callable[[Any], Any], method: Bound) -> Any:
+def of_columns(groups: Any, kernel: Callable[[Any], Any], method: _whole_groups.Bound) -> Any:
     """A value for each row by a `kernel` of the library, and by pandas' `method` for the columns that it declines."""
     try:
         return groups._beside(kernel(groups._frame))
     except TypeError:
-        return by_column(groups._own(), lambda rows: rows._like(kernel(groups._of(rows)._frame)),
-                         lambda column: transformed_by_pandas(groups, column, method))
+        return _whole_groups.by_column(groups._own(), lambda rows: rows._like(kernel(groups._of(rows)._frame)),
+                         lambda column: _group_columns.transformed_by_pandas(groups, column, method))
 
 
 def by_row_method(name: str) -> Callable:
@@ -127,9 +122,10 @@ def by_row_method(name: str) -> Callable:
     def values_so_far(self: Any, *args: Any, **options: Any) -> Any:
         check_keys(self)
         options = {key: value for key, value in options.items() if (key, value) != ("numeric_only", False)}
-        made = accumulated(self, name, args, options) if args or options else of_columns(self, function, Bound(name))
+        made = (_group_row_options.accumulated(self, name, args, options) if args or options
+                else of_columns(self, function, _whole_groups.Bound(name)))
         if made is None:
-            return changed(self, name, args, options)
+            return _grouped_rows.changed(self, name, args, options)
         return checked_totals(made, self._own(), name, self)
 
     def filled(self: Any, limit: int | None = None) -> Any:
@@ -139,13 +135,13 @@ def by_row_method(name: str) -> Callable:
     def of_other_rows(self: Any, periods: Any = 1, **options: Any) -> Any:
         check_keys(self)
         options = {key: value for key, value in options.items() if value is not None}
-        given = without_dasks(options)[0]
+        given = _grouped_rows.without_dasks(options)[0]
         if "freq" in given and name == "shift":
             return with_shifted_index(self, periods, **given)
         if not given and pd.api.types.is_integer(periods):
-            return of_columns(self, lambda frame: function(frame, int(periods)), Bound(name, periods))
-        made = shifted(self, periods, **given) if name == "shift" else None
-        return changed(self, name, (periods,), options) if made is None else made
+            return of_columns(self, lambda frame: function(frame, int(periods)), _whole_groups.Bound(name, periods))
+        made = _group_row_options.shifted(self, periods, **given) if name == "shift" else None
+        return _grouped_rows.changed(self, name, (periods,), options) if made is None else made
     what, parameter = BY_ROW[name]
     method: Any = {SO_FAR: values_so_far, LIMIT: filled, PERIODS: of_other_rows}[parameter]
     method.__name__ = name
@@ -227,27 +223,27 @@ class GroupFunctions:
             It has the same rows as this dataframe.
         """
         func = plain(func)
-        options, meta = without_dasks(options)
+        options, meta = _grouped_rows.without_dasks(options)
         if func == "size" and not args and not options and not self._is_series:
             sizes = self._plain().size()
             return new_series(_abi.dk_transform(self._frame, sizes._frame)).rename(None)
         is_simple = func in NATIVE and func != "size" and not args and not set(options) - {"numeric_only"}
         if is_simple and (aggregates := natively(self, lambda: getattr(self._plain(), func)(**options))) is not None:
             return self._beside(_abi.dk_transform(self._frame, aggregates._frame))
-        if isinstance(func, str) and func in RECIPES:
-            made, own = of_each_column(self._plain(), func, args, options)
+        if isinstance(func, str) and func in _group_recipes.RECIPES:
+            made, own = _group_recipes.of_each_column(self._plain(), func, args, options)
             if made:
                 return made.in_rows(own)
-        if isinstance(func, str) and func in ONE_A_ROW:
+        if isinstance(func, str) and func in _grouped_rows.ONE_A_ROW:
             return getattr(self, func)(*args, **options)
         if callable(func) and not args and not options and (made := transformed_by_builtin(self, func, meta)) is not None:
             return made
         from ._group_translation import transformed_natively
         if callable(func) and meta is None:
-            tell_guess_of_groups("transform")
+            _meta.tell_guess_of_groups("transform")
         if callable(func) and (made := transformed_natively(self, func, args, options, meta)) is not None:
             return made
-        return changed(self, "transform", (func, *args), {**options, "meta": meta})
+        return _grouped_rows.changed(self, "transform", (func, *args), {**options, "meta": meta})
 
     def rank(self: Any, *args: Any, **options: Any) -> Any:
         """The rank of each value in its group.
@@ -264,8 +260,8 @@ class GroupFunctions:
         DataFrame or Series
             It has the same rows as this dataframe.
         """
-        made = ranked(self, args, without_dasks(options)[0])
-        return changed(self, "rank", args, options) if made is None else made
+        made = _group_row_options.ranked(self, args, _grouped_rows.without_dasks(options)[0])
+        return _grouped_rows.changed(self, "rank", args, options) if made is None else made
 
     def head(self: Any, n: int = 5) -> Any:
         """Returns the first `n` rows of each group, in their original order.
@@ -315,8 +311,10 @@ class GroupFunctions:
         -------
         DataFrame or Series
         """
-        mask = is_nth(self, n, dropna)
-        return chosen(self, "nth", (n, *([] if dropna is None else [dropna])), {}) if mask is None else self._rows[mask]
+        mask = _group_row_options.is_nth(self, n, dropna)
+        if mask is None:
+            return _grouped_rows.chosen(self, "nth", (n, *([] if dropna is None else [dropna])), {})
+        return self._rows[mask]
 
     def filter(self: Any, func: Callable, dropna: bool = True, *args: Any, **options: Any) -> Any:
         """Keeps the groups for which a function returns True. The rows stay in their original order.
@@ -338,7 +336,7 @@ class GroupFunctions:
         """
         if not dropna:
             raise NotImplementedError("filter(dropna=False) is not supported: use transform() and where()")
-        return chosen(self, "filter", (func, dropna, *args), options)
+        return _grouped_rows.chosen(self, "filter", (func, dropna, *args), options)
 
     def get_group(self: Any, name: Any) -> Any:
         """Returns the rows of one group. The result is empty if the group does not exist.
@@ -382,7 +380,7 @@ class GroupFunctions:
         DataFrame
             One row per group. For a dataframe, the columns are a two-level MultiIndex.
         """
-        return described(self, percentiles, include, exclude)  # type: ignore[no-any-return]
+        return _group_summaries.described(self, percentiles, include, exclude)  # type: ignore[no-any-return]
 
     def rolling(self: Any, window: Any, *args: Any, **options: Any) -> GroupWindows:
         """Creates rolling windows within each group.
@@ -506,13 +504,15 @@ def place(groups: Any, name: str, skipna: bool, numeric_only: bool) -> Any:
     if numeric_only and not groups._is_series:
         groups = groups._of_numbers()
     labels, columns = levels_of(groups._rows), columns_of(groups)
-    if len(labels) > 1 or has_categories(labels[0]) or not skipna or any(map(is_ordered, columns)):
-        made = aggregate(groups, skipna, name=name)
-        return reduced(of_extremes(groups, name), name, (), {"skipna": skipna}) if made is None else made
+    if len(labels) > 1 or has_categories(labels[0]) or not skipna or any(map(_categories.is_ordered, columns)):
+        made = _group_recipes.aggregate(groups, skipna, name=name)
+        if made is None:
+            return _grouped_rows.reduced(_group_recipes.of_extremes(groups, name), name, (), {"skipna": skipna})
+        return made
     found = getattr(_abi, f"dk_{name}")(groups._frame)  # which also checks the types
     if are_ordered_by_position(groups) and columns:
-        made = aggregate(groups, name=name)  # whose last aggregation also finds the order of the groups
-        return reduced(groups, name, (), {}) if made is None else made
+        made = _group_recipes.aggregate(groups, name=name)  # whose last aggregation also finds the order of the groups
+        return _grouped_rows.reduced(groups, name, (), {}) if made is None else made
     return groups._made(found, "first")
 
 
@@ -541,9 +541,9 @@ def window_method(name: str) -> Callable:
         if self._kind == "resample" and callable(func) and "meta" not in _tasks.parameters_of(func):
             given = {**given, "meta": options.pop("meta", None)}
         calls = [*chosen, (name, args, options)]
-        function = Called((self._kind, self._args, self._options), *calls)
+        function = _grouped_rows.Called((self._kind, self._args, self._options), *calls)
         made = binned(groups, function) if self._kind == "resample" else windows(groups, function)
-        return reduced(groups, self._kind, self._args, given, *calls) if made is None else made
+        return _grouped_rows.reduced(groups, self._kind, self._args, given, *calls) if made is None else made
     method.__name__ = name
     method.__doc__ = WINDOWS.format(name=name)
     return method

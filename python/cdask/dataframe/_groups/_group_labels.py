@@ -18,11 +18,10 @@ from .._calls._native import made_of, native_concat
 from .._calls._same_rows import beside, columns_of, side_by_side
 from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, SeriesBase, new_frame, new_series
-from .._functions._rowwise import rowwise
+from .._functions import _rowwise
 from .._operations._group_keys import grouped
-from .._support._typed import type_with_na
-from .._types._categories import dtype_of, is_ordered
-from .._types._level_categories import remember, with_known_index
+from .._support import _typed
+from .._types import _categories, _level_categories
 
 # What an aggregate is of a category without rows; others are missing.
 OF_NOTHING = {"sum": 0, "count": 0, "size": 0, "nunique": 0, "prod": 1}
@@ -122,7 +121,7 @@ class Labelled:
 def of_all(column: pd.Series, labels: pd.Index, of_nothing: Any) -> pd.Series:
     """An aggregate with a row for each of `labels`; whole numbers and bools stay what they are if some are missing."""
     if of_nothing is None:
-        return column.astype(type_with_na(column.dtype)).reindex(labels)
+        return column.astype(_typed.type_with_na(column.dtype)).reindex(labels)
     return column.reindex(labels, fill_value=pd.Timedelta(of_nothing) if column.dtype.kind == "m" else of_nothing)
 
 
@@ -150,11 +149,11 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
     rows = beside(columns) if columns else made
     others = [categories[0], strings_of(categories[0]), *([] if are_sorted(groups) else [first_places(groups)])]
     function = Labelled(groups, names, isinstance(made, SeriesBase), of_nothing)
-    result: Any = rowwise(function, rows, *others)
+    result: Any = _rowwise.rowwise(function, rows, *others)
     if not function.is_observed:
         types = dict(zip(names, (column.dtype for column in columns)))
         result = with_new_gaps(result.astype(types if isinstance(result, FrameBase) else columns[0].dtype))
-    return with_known_index(result, groups._keys[0]) if function.as_index else result
+    return _level_categories.with_known_index(result, groups._keys[0]) if function.as_index else result
 
 
 def without_aggregates(groups: Any) -> Any:
@@ -176,19 +175,19 @@ def in_order_of_appearance(groups: Any, made: Any, of_nothing: list[Any]) -> Any
         rows = grid.completed(rows, [*of_nothing, None], numbered="in grid")
         order = ["in grid"] if grid.is_product else ["first", "in grid"]
     rows = rows.sort_values(order)
-    ordered = remember(named_like(made, columns_of(rows)[:len(columns)]), groups._keys)
+    ordered = _level_categories.remember(named_like(made, columns_of(rows)[:len(columns)]), groups._keys)
     return ordered if groups._options.get("as_index", True) else with_keys_as_columns(ordered)
 
 
 def in_order_like(aggregate: Any, column: Any) -> Any:
     """First or last values of `column`, with its categories if these are listed or ordered. An aggregate has only the values."""
-    if not (lists_categories(column.dtype) or is_ordered(column)):
+    if not (lists_categories(column.dtype) or _categories.is_ordered(column)):
         return aggregate
     if aggregate.dtype != "category":  # unlike astype(), a part of a row key can be made in pieces
         key = made_of("row_key_with_missing", aggregate, [])
         aggregate = made_of("row_key_part", key, [operand(0), operand("category")]).rename(aggregate.name)
     if not knows_categories(column.dtype):
-        aggregate = with_categories(aggregate, dtype_of(column), _abi.DK_CATEGORIES_RECODED)
+        aggregate = with_categories(aggregate, _categories.dtype_of(column), _abi.DK_CATEGORIES_RECODED)
     return aggregate._like(_abi.dk_astype(aggregate._frame, column._kinds()[0]))
 
 
@@ -227,7 +226,7 @@ def in_order_of_categories(groups: Any, made: Any, categories: dict[int, Any]) -
     # The later levels are in order, and the sort is stable.
     rows = rows.sort_values([f"rank {i}" if i in places else keys[i] for i in range(places[-1] + 1)])
     if groups._options.get("as_index", True):
-        return remember(named_like(made, columns_of(rows[names])), groups._keys)
+        return _level_categories.remember(named_like(made, columns_of(rows[names])), groups._keys)
     labels = made._names() if isinstance(made, FrameBase) else [made.name]
     shown = [f"category {i}" if i in places else keys[i] for i, key in enumerate(groups._keys)
              if key.name is None or key.name not in labels]
@@ -265,7 +264,7 @@ class Grid:
         self.keys, self.keeps_missing = keys, keeps_missing
         found = {i: distinct_before_joins(keys[i]) if is_sorted_later and not keeps_missing[i] else keys[i].unique(split_out=1)
                  for i in unobserved}
-        self.categories = {i: rowwise(AllCategories(keeps_missing[i]), values) for i, values in found.items()}
+        self.categories = {i: _rowwise.rowwise(AllCategories(keeps_missing[i]), values) for i, values in found.items()}
         self.is_product = IS_PANDAS_2 or len(unobserved) == len(keys)
 
     def values_of(self, place: int) -> Any:

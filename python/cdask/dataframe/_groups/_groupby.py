@@ -16,16 +16,15 @@ from .._calls._arguments import label_list
 from .._calls._same_rows import beside, columns_of
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase, constructs, new_frame, new_series
-from .._operations._bins import OHLC
+from .._operations import _bins, _quantile_describe
 from .._operations._group_keys import grouped, labels_of_key
-from .._operations._quantile_describe import parts_of
+from . import _group_matrices, _grouped_rows
 from ._group_aggregates import aggregate_method, aggregated, composed_or_reduced, in_partitions, natively
 from ._group_facts import GroupFacts
 from ._group_functions import GroupFunctions, check_keys
 from ._group_labels import (OF_NOTHING, are_ordered_by_position, are_plain, as_visited, ascending_along, has_categories, labelled,
                             in_order_like, named_like, with_keys_as_columns)
-from ._group_matrices import quantiles
-from ._grouped_rows import GroupRowMethods, reduced
+from ._group_row_methods import GroupRowMethods
 from .._support._earlier_calls import OF_GROUP_NUNIQUE, OF_GROUP_SPREAD, with_earlier_calls
 from typing import overload
 
@@ -193,8 +192,8 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
                 return made
         if np.ndim(q) == 0:
             return composed_or_reduced(self, "quantile", {"q": q, "interpolation": interpolation})
-        made = quantiles(self, parts_of(q), interpolation) if len(q) else None
-        return reduced(self, "quantile", (q,), {"interpolation": interpolation}) if made is None else made
+        made = _group_matrices.quantiles(self, _quantile_describe.parts_of(q), interpolation) if len(q) else None
+        return _grouped_rows.reduced(self, "quantile", (q,), {"interpolation": interpolation}) if made is None else made
 
     def kurt(self, skipna: bool = True, numeric_only: bool = False) -> Any:
         """The unbiased kurtosis of each group. pandas computes it, and has it from version 3.
@@ -221,7 +220,7 @@ class GroupBy(GroupRowMethods, GroupFunctions, GroupFacts, _lifetime.Lazy):
         DataFrame
             The columns are open, high, low and close. A dataframe gets these four for each of its columns.
         """
-        return self.agg(list(OHLC.items()))
+        return self.agg(list(_bins.OHLC.items()))
 
     def _made(self, frame: Any, name: str) -> Any:
         made = new_series(frame) if self._is_series or name == "size" else new_frame(frame)

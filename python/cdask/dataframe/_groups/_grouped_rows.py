@@ -49,37 +49,6 @@ SOME_ROWS = ("head", "tail", "nth", "filter")
 ONE_A_ROW = ("cumsum", "cumprod", "cummin", "cummax", "cumcount", "ngroup", "shift", "diff", "pct_change", "ffill", "bfill",
              "rank", "transform")
 
-COUNTS = """Counts the occurrences of each value in each group.
-
-Follows :meth:`pandas.DataFrame.groupby.value_counts`. Ties keep the order of first appearance.
-
-Parameters
-----------
-*args, **options
-    As in pandas. With `bins`, pandas gets whole groups.
-
-Returns
--------
-Series, or DataFrame with ``as_index=False``
-"""
-METHOD = """{what} each group.
-
-Follows :meth:`pandas.DataFrame.groupby.{name}`.
-
-For a user function, or an operation without a native kernel, the rows of each group are shuffled into one partition.
-
-Parameters
-----------
-*args, **options
-    As in pandas. `meta` describes the result of a user function. With `meta`, the function is called once per group and never
-    with dummy rows.
-
-Returns
--------
-DataFrame or Series
-    Sorted by key. Most methods return one row per group.
-"""
-
 
 class Called:
     """Methods that are called one behind the other, as a function that can be pickled."""
@@ -590,42 +559,22 @@ NATIVELY: dict[str, Callable] = {
     **{name: functools.partial(aggregate, name=name) for name in ("any", "all", "skew")}}
 
 
-def group_method(name: str, what: str = "") -> Callable:
-    """A method that pandas computes, unless the library can do it. `what` begins its documentation."""
-    def method(self: Any, *args: Any, **options: Any) -> Any:
-        from ._group_translation import reduced_natively
-        if name == "apply" and len(args) == 1 and callable(args[0]) and not without_dasks(options)[0].keys() - {"include_groups"}:
-            if (made := applied_by_builtin(self, args[0], options.get("meta"))) is not None:
-                return made
-        if name == "apply" and options.get("meta") is None:
-            tell_guess_of_groups(name)
-        if name == "apply" and args and callable(args[0]) and not options.get("include_groups"):
-            named = {key: one for key, one in without_dasks(options)[0].items() if key != "include_groups"}
-            if (made := reduced_natively(self, name, args[0], args[1:], named, options.get("meta"))) is not None:
-                return made
-        if name == "apply":
-            self, args, options = for_apply(self, args, options)
-        self = as_visited(self) if name in ("corr", "cov") else self
-        made = NATIVELY[name](self, *args, **without_dasks(options)[0]) if name in NATIVELY else None
-        if made is not None:
+def result_of(groups: Any, name: str, args: tuple, options: dict[str, Any]) -> Any:
+    """Of one of GroupRowMethods."""
+    from ._group_translation import reduced_natively
+    if name == "apply" and len(args) == 1 and callable(args[0]) and not without_dasks(options)[0].keys() - {"include_groups"}:
+        if (made := applied_by_builtin(groups, args[0], options.get("meta"))) is not None:
             return made
-        return reduced(of_distinct_values(self) if name in ("unique", "any", "all") else self, name, args, options)
-    method.__name__, method.__doc__ = name, COUNTS if name == "value_counts" else METHOD.format(what=what, name=name)
-    return method
-
-
-class GroupRowMethods:
-    """The methods of a groupby that may need the rows of each group."""
-
-    __slots__ = ()
-
-    all = group_method("all", "Tests whether all values are true in")
-    any = group_method("any", "Tests whether any value is true in")
-    apply = group_method("apply", "Applies a function to")
-    corr = group_method("corr", "The pairwise correlation of the columns in")
-    cov = group_method("cov", "The pairwise covariance of the columns in")
-    nlargest = group_method("nlargest", "The largest values of")
-    nsmallest = group_method("nsmallest", "The smallest values of")
-    skew = group_method("skew", "The skewness of")
-    unique = group_method("unique", "The distinct values of")
-    value_counts = group_method("value_counts")
+    if name == "apply" and options.get("meta") is None:
+        tell_guess_of_groups(name)
+    if name == "apply" and args and callable(args[0]) and not options.get("include_groups"):
+        named = {key: one for key, one in without_dasks(options)[0].items() if key != "include_groups"}
+        if (made := reduced_natively(groups, name, args[0], args[1:], named, options.get("meta"))) is not None:
+            return made
+    if name == "apply":
+        groups, args, options = for_apply(groups, args, options)
+    groups = as_visited(groups) if name in ("corr", "cov") else groups
+    made = NATIVELY[name](groups, *args, **without_dasks(options)[0]) if name in NATIVELY else None
+    if made is not None:
+        return made
+    return reduced(of_distinct_values(groups) if name in ("unique", "any", "all") else groups, name, args, options)

@@ -1,7 +1,6 @@
 """Makes the methods in the tables of the accessors `str` and `dt`."""
 from __future__ import annotations
 
-import functools
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -14,9 +13,8 @@ from ..._support._pandas_versions import ARE_STRINGS_OBJECTS
 from .._calls._native import call, signature
 from .._functions._methods import Method
 from .._support._method_summaries import SUMMARIES
-from ._accessor_calls import ACCESSOR_BUILDERS
+from . import _accessor_calls, _patterns
 from ._by_pandas import by_pandas, copied_arguments, native_or_pandas
-from ._patterns import METHODS, searched
 
 if TYPE_CHECKING:
     from .._series import Series
@@ -24,7 +22,6 @@ if TYPE_CHECKING:
 
 # For categories, pandas follows Python's rules of patterns, case and whitespace, not Arrow's. These methods use none.
 SAME_FOR_CATEGORIES = frozenset(("str.endswith", "str.get", "str.len", "str.slice", "str.startswith"))
-BUILDERS = {**{f"str.{name}": functools.partial(searched, name) for name in METHODS}, **ACCESSOR_BUILDERS}
 
 DOC = """{summary}
 
@@ -58,8 +55,10 @@ def natively(accessor: str, name: str, rows: Any, args: tuple, kwargs: dict[str,
     path = f"{accessor}.{name}"
     if path in SAME_FOR_CATEGORIES and rows.dtype == "category":
         rows = rows._like(_abi.dk_astype(rows._frame, _abi.DK_TEXT))
-    if path in BUILDERS:
-        made = BUILDERS[path](rows, args, kwargs)
+    if path in _accessor_calls.ACCESSOR_BUILDERS:
+        made = _accessor_calls.ACCESSOR_BUILDERS[path](rows, args, kwargs)
+    elif accessor == "str" and name in _patterns.METHODS:
+        made = _patterns.searched(name, rows, args, kwargs)
     else:
         method = getattr(getattr(pd.Series, accessor), name, None)
         made = method and call(path, method, rows, args, kwargs)

@@ -6,8 +6,8 @@ from typing import Any
 import pandas as pd
 
 from ..._conversion import _carried, _dtypes, _logical
+from .._functions import _rowwise
 from .._functions._dispatch import on_partitions
-from .._functions._rowwise import rowwise
 from .._types._arrow_backed import with_marks_of
 from ._dt_accessor import Datetimes, on_first_day
 from ._lists import Accessor, Parts
@@ -23,7 +23,7 @@ def dt_of(column: Any) -> Any:
     if _logical.is_wide(column.dtype):
         return WideDatetimes(column)
     if _carried.is_times(column.dtype):
-        return Datetimes(rowwise(on_first_day, column))
+        return Datetimes(_rowwise.rowwise(on_first_day, column))
     if column.dtype == "category" and (values := column.cat._values()).dtype.kind in "mM":
         return values.dt
     return Datetimes(with_marks_of(column.astype("datetime64[ns]"), column) if _dtypes.is_dates(column.dtype) else column)

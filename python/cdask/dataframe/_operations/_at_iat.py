@@ -5,8 +5,8 @@ from typing import Any
 
 import pandas as pd
 
+from . import _scalar_results
 from ._iloc import value_at
-from ._scalar_results import reduced
 
 
 def first_moment(label: Any, zone: Any) -> Any:
@@ -53,4 +53,4 @@ class Value:
         if not self._by_label:
             return value_at(rows, label)
         found = rows.loc[label].repartition(npartitions=1)
-        return reduced(found.map_partitions(only_value, label, meta=rows._example().iloc[:0]), "first")
+        return _scalar_results.reduced(found.map_partitions(only_value, label, meta=rows._example().iloc[:0]), "first")

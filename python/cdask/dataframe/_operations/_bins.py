@@ -16,7 +16,7 @@ from pandas.tseries.frequencies import to_offset
 
 from ..._support._pandas_versions import resample_rule
 from ..._support._warnings import warnings_ignored
-from .._functions._rowwise import rowwise
+from .._functions import _rowwise
 
 if TYPE_CHECKING:
     from .._series import Series
@@ -66,7 +66,8 @@ class LabelOfBin:
 def bin_labels(times: Series, bins: Bins) -> Series:
     """The label of the bin that each of `times` is in."""
     example = times._example()
-    return rowwise(LabelOfBin(bins), times, times.min(), times.max(), meta=example.astype(bins.label_dtype(example.dtype)))
+    return _rowwise.rowwise(LabelOfBin(bins), times, times.min(), times.max(),
+                            meta=example.astype(bins.label_dtype(example.dtype)))
 
 
 class AllBins:
@@ -120,7 +121,8 @@ class OfNoRows:
 
 def with_all_bins(made: Any, times: Series, bins: Bins, nothing: Callable[[], list[Any]]) -> Any:
     """`made`, which has a row for each bin that has rows, with all from the first to the last."""
-    return rowwise(AllBins(bins, nothing), made.repartition(npartitions=1), times.min(), times.max(), meta=made._example())
+    return _rowwise.rowwise(AllBins(bins, nothing), made.repartition(npartitions=1), times.min(), times.max(),
+                            meta=made._example())
 
 
 # Whose bins the library finds itself. Bins of other rules are keys that pandas makes of the times.

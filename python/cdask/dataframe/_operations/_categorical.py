@@ -15,13 +15,13 @@ from ..._conversion._dtypes import knows_categories
 from ..._conversion._retyping import with_categories
 from ..._support._absent import missing
 from ..._support._pandas_versions import is_str
+from .._calls import _lookup_tables
 from .._calls._hive_keys import beside_categories, is_integer_key
-from .._calls._lookup_tables import looked_up
 from .._expression._index_levels import levels_of
+from .._functions import _rowwise
 from .._functions._methods import Method
-from .._functions._rowwise import rowwise
-from .._types._categories import as_values, is_ordered
-from ._pivot import values_of
+from .._types import _categories
+from . import _pivot
 
 if TYPE_CHECKING:
     from .._series import Series
@@ -65,12 +65,12 @@ class Categories:
     @property
     def categories(self) -> pd.Index:
         """All categories, which are computed now unless the dtype has them."""
-        return self._series.dtype.categories if knows_categories(self._series.dtype) else values_of(self._series)
+        return self._series.dtype.categories if knows_categories(self._series.dtype) else _pivot.values_of(self._series)
 
     @property
     def ordered(self) -> bool:
         """Whether the categorical is ordered."""
-        return is_ordered(self._series)
+        return _categories.is_ordered(self._series)
 
     @property
     def codes(self) -> Series:
@@ -78,7 +78,7 @@ class Categories:
         is_deferred = not knows_categories(self._series.dtype) and defers_values()
         categories = pd.Index([]) if is_deferred else self.categories
         keys = pd.Categorical.from_codes([*range(len(categories)), -1], categories)  # type: ignore[arg-type]
-        return looked_up(self._series, keys, keys.codes).rename(None)  # type: ignore[no-any-return]
+        return _lookup_tables.looked_up(self._series, keys, keys.codes).rename(None)  # type: ignore[no-any-return]
 
     def as_known(self, **kwargs: Any) -> Series:
         """Returns the series with its categories in its dtype. They are computed now, unless it has them.
@@ -112,7 +112,7 @@ class Categories:
 
     def _values(self) -> Series:
         """The column as the values that its categories are."""
-        return as_values(self._series)  # type: ignore[no-any-return]
+        return _categories.as_values(self._series)  # type: ignore[no-any-return]
 
     def remove_unused_categories(self) -> Series:
         """Removes the categories that no row uses. All partitions are computed now to find them.
@@ -142,7 +142,8 @@ class Categories:
                             name=self._series.name)
         call = Coded(name, example.dtype)
         meta = call(example, *args, **kwargs)
-        return with_categories(rowwise(call, self._series, *args, meta=meta, **kwargs), meta.dtype)  # type: ignore[no-any-return]
+        made = _rowwise.rowwise(call, self._series, *args, meta=meta, **kwargs)
+        return with_categories(made, meta.dtype)  # type: ignore[no-any-return]
 
     def __getattr__(self, name: str) -> Any:
         if name in METHODS.split():

@@ -17,9 +17,9 @@ from ..._for_dask import _dask_settings, _dask_shuffles
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._serializing import _pickling
 from ..._support._requirements import require
-from .._functions._mapped import from_delayed
+from .._functions import _mapped
 from .._support._mixed import DelayedTable
-from .._types._categories import dtype_of
+from .._types import _categories
 from ._row_arguments import summary_as_rows
 
 
@@ -176,13 +176,13 @@ def own_rows(thing: Any) -> Any:
     require("dask")
     with _dask_shuffles.task_shuffles():
         optimized = thing.optimize()
-        return from_delayed(optimized.to_delayed(), meta=thing._meta, divisions=optimized.divisions, prefix="from-dask")
+        return _mapped.from_delayed(optimized.to_delayed(), meta=thing._meta, divisions=optimized.divisions, prefix="from-dask")
 
 
 def of_numbers(column: Any) -> pd.CategoricalDtype | None:
     """The dtype of a column whose categories are numbers, which are computed now. Dask takes unknown categories for strings: it
     would hash them unlike the same numbers of another dataframe, and a join would lose their rows."""
-    if column.dtype != "category" or not pd.api.types.is_numeric_dtype((first := dtype_of(column)).categories):
+    if column.dtype != "category" or not pd.api.types.is_numeric_dtype((first := _categories.dtype_of(column)).categories):
         return None
     return pd.CategoricalDtype(column.cat.categories, first.ordered)
 

@@ -11,9 +11,9 @@ from .._calls._native import made_of
 from .._expression._kinds import SeriesBase, new_collection
 from .._functions._dispatch import dispatch, on_partitions
 from .._functions._methods import with_none
-from .._functions._rowwise import rowwise
+from .._functions import _rowwise
 from .._types._arrow_backed import arrow_times, with_marks_of
-from ._bins import rule_of
+from . import _bins
 from ._accessor_methods import accessor_method
 from ._lists import Taken
 from typing import Any
@@ -60,7 +60,7 @@ class Datetimes:
 
     def _rounded(self, name, freq, ambiguous, nonexistent):
         function = getattr(_abi, f"dk_dt_{name}")
-        return self._of_local_times(lambda: self._made(function, rule_of(freq)), name, freq, ambiguous, nonexistent)
+        return self._of_local_times(lambda: self._made(function, _bins.rule_of(freq)), name, freq, ambiguous, nonexistent)
 
     def round(self, freq, ambiguous="raise", nonexistent="raise"):
         """Rounds to the nearest multiple of `freq` since 1970-01-01. Values half way between two
@@ -221,7 +221,7 @@ class Datetimes:
     @property
     def timetz(self):
         """The time of day, with its time zone."""
-        return rowwise(Objects("timetz"), self._series)
+        return _rowwise.rowwise(Objects("timetz"), self._series)
 
     def to_pydatetime(self):
         """Converts the timestamps to Python datetime objects.
@@ -232,7 +232,7 @@ class Datetimes:
         -------
         Series
         """
-        return rowwise(Objects("to_pydatetime"), self._series)
+        return _rowwise.rowwise(Objects("to_pydatetime"), self._series)
 
     def _made(self, function, text):
         return type(self._series)(function(self._series._frame, str(text).encode()))
@@ -242,7 +242,7 @@ class Datetimes:
             raise AttributeError(field)
         is_arrows = field in ("days", "seconds", "microseconds", "nanoseconds") and arrow_times(self._series)  # with other dtypes
         if self._series.dtype.kind == "m" and (field == "components" or is_arrows):
-            return rowwise(Taken("dt", field), self._series)
+            return _rowwise.rowwise(Taken("dt", field), self._series)
         try:
             return self._made(_abi.dk_dt, field)
         except (ValueError, TypeError) as problem:

@@ -15,9 +15,9 @@ from .._calls._same_rows import is_beside, side_by_side
 from .._expression._collections import Collection
 from .._expression._index_levels import level_called, level_names, levels_of, listed_keys
 from .._expression._kinds import FrameBase, SeriesBase, new_collection
+from .._functions import _rowwise
 from .._functions._numbered import paired_if_index, placed
-from .._functions._rowwise import matched
-from ._concat import index_objects
+from . import _concat
 from ._object_keys import as_key, has_objects
 from ._time_keys import is_time_grouper, time_key
 
@@ -44,7 +44,7 @@ def key_of(rows: Any, by: Any, level: Any = None) -> Any:
     if isinstance(by, (SeriesBase, pd.Series)):
         if isinstance(by, SeriesBase) and not is_beside(rows, by):
             by = paired_if_index(rows, by)
-        return by if isinstance(by, SeriesBase) and is_beside(rows, by) else matched(rows, by)
+        return by if isinstance(by, SeriesBase) and is_beside(rows, by) else _rowwise.matched(rows, by)
     if isinstance(by, pd.api.extensions.ExtensionArray) or isinstance(by, np.ndarray) and by.ndim == 1:
         return placed(rows, by)
     if isinstance(by, pd.Grouper):
@@ -53,7 +53,7 @@ def key_of(rows: Any, by: Any, level: Any = None) -> Any:
     if callable(by) or isinstance(by, Mapping):
         if len(levels := levels_of(rows)) == 1:
             return levels[0].map(by)
-        return (index_objects(rows) if level is None else level_called(rows, level)).map(by)
+        return (_concat.index_objects(rows) if level is None else level_called(rows, level)).map(by)
     if isinstance(by, Collection) and hasattr(type(by), "get_level_values"):
         return key_of(rows, paired_if_index(rows, by))
     if isinstance(rows, FrameBase) and _labels.has(rows._names(), by):

@@ -13,9 +13,9 @@ from ..._conversion import _labels
 from ...delayed import Delayed
 from .._calls._native import size_of
 from .._expression._collections import Collection
+from .._functions import _rowwise
 from .._functions._numbered import is_mask, numbers_of, placed
-from .._functions._rowwise import rowwise
-from ._scalar_results import reduced
+from . import _scalar_results
 
 if TYPE_CHECKING:
     from .._dataframe_and_series import Rows
@@ -52,8 +52,8 @@ def rows_at(rows: Any, places: slice) -> Any:
     if needed is None:
         return numbered_at(rows, places, step)
     example = rows._example()
-    edges = rowwise(cut, rows, *needed, meta=example).repartition(npartitions=1)
-    return rowwise(cut, edges, places.start, places.stop, places.step, meta=example)
+    edges = _rowwise.rowwise(cut, rows, *needed, meta=example).repartition(npartitions=1)
+    return _rowwise.rowwise(cut, edges, places.start, places.stop, places.step, meta=example)
 
 
 def numbered_at(rows: Any, places: slice, step: int) -> Any:
@@ -94,7 +94,7 @@ def value_at(column: Any, place: int) -> Any:
     """One value of a column, as a Scalar. Computing it is an IndexError if there are not so many rows."""
     example = column._example()
     one = column.head(1, -1, compute=False) if place == 0 else rows_at(column, slice(place, place + 1 or None))
-    return reduced(one.repartition(npartitions=1).map_partitions(only_one, meta=example.iloc[:0]), "first")
+    return _scalar_results.reduced(one.repartition(npartitions=1).map_partitions(only_one, meta=example.iloc[:0]), "first")
 
 
 def only_one(rows: pd.Series) -> pd.Series:

@@ -12,8 +12,8 @@ from ...delayed import Delayed
 from .._calls._arguments import label_list, operand, refuse_lazy
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import FrameBase, SeriesBase, new_series
+from .._functions import _rowwise
 from .._functions._numbered import is_mask, paired_if_index, placed
-from .._functions._rowwise import matched
 from ._dask_collections import is_dask_array
 from ._iloc import chosen
 from ._lazy_array import Array
@@ -39,7 +39,7 @@ def filtered(rows: Any, mask: Any) -> Any:
             raise
         mask = paired_if_index(rows, mask)
         mask = mask if mask.dtype == "bool" else mask.fillna(False).astype("bool")
-    mask = mask if is_beside(rows, mask) else matched(rows, mask, is_mask=True)
+    mask = mask if is_beside(rows, mask) else _rowwise.matched(rows, mask, is_mask=True)
     return rows._like(_abi.dk_filter(rows._frame, mask._frame))
 
 

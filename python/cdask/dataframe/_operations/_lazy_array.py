@@ -11,12 +11,12 @@ import pandas as pd
 
 from ..._computing import _replay
 from ...delayed import Delayed, delayed
+from .._calls import _narrow_integers
 from .._calls._gaps import for_function
-from .._calls._narrow_integers import for_blocks, hidden_nulls, to_numpy
 from .._calls._same_rows import is_beside
 from .._expression._kinds import ScalarBase
+from .._functions import _rowwise
 from .._functions._methods import Method
-from .._functions._rowwise import rowwise
 from ._dask_collections import array_of as dask_array_of
 from ._dask_collections import is_dask_array, lengths_of, package, values_of
 
@@ -87,7 +87,7 @@ def rows_of(function: Callable, name: str, operands: tuple) -> Any:
     if not all(one._rows is not None and is_beside(arrays[0]._rows, one._rows) for one in arrays):
         return None
     try:
-        return rowwise(OnValues(function, name, tuple(one._example.dtype for one in arrays)),
+        return _rowwise.rowwise(OnValues(function, name, tuple(one._example.dtype for one in arrays)),
                        *(typed(one._rows) if isinstance(one, Array) else one for one in operands))
     except REFUSALS:
         return None
@@ -362,8 +362,8 @@ class Shape(Delayed):
 
 def array_of(rows: Any, method: str, *args: Any, **kwargs: Any) -> Array:
     """What a method of pandas gives for all rows."""
-    if method == "to_numpy" and (had_nulls := hidden_nulls(rows)):
-        made, rows = delayed(to_numpy)(rows, *had_nulls.values()), for_blocks(rows)
+    if method == "to_numpy" and (had_nulls := _narrow_integers.hidden_nulls(rows)):
+        made, rows = delayed(_narrow_integers.to_numpy)(rows, *had_nulls.values()), _narrow_integers.for_blocks(rows)
     else:
         made = delayed(Method(None, method))(rows, *args, **kwargs)
     example = getattr(rows._example(), method)(*args, **kwargs)

@@ -18,15 +18,11 @@ from ..._support._pandas_versions import STR, is_str
 from .._calls._arguments import operand
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import new_series
+from .._functions import _gather, _mapped, _meta, _rowwise
 from .._functions._dispatch import dispatch, on_partitions
-from .._functions._gather import with_all_rows
-from .._functions._mapped import with_divisions_of
-from .._functions._meta import is_partitionwise
 from .._functions._methods import Method, with_none
-from .._functions._rowwise import rowwise
-from ._accessor_calls import native_call
+from . import _accessor_calls, _scalar_results
 from ._nested_columns import exploded_rows, is_exploded_natively, list_method, with_suffix
-from ._scalar_results import reduced
 
 
 def is_text(pat: str | None, regex: bool | None) -> bool:
@@ -41,7 +37,7 @@ def cut_natively(function: str, texts: Any, name: str, pat: Any, n: Any, regex: 
     is_limited = isinstance(n, (int, np.integer)) and n > 0
     if not is_limited and n not in (None, -1, 0):  # which re.split() takes for no splits
         return None
-    return native_call(function, texts, {"pat": pat, "n": n or 0, **others})
+    return _accessor_calls.native_call(function, texts, {"pat": pat, "n": n or 0, **others})
 
 
 def part_of(texts: Any, name: str, pat: str | None, n: int, regex: bool | None, i: int) -> Any:
@@ -52,7 +48,7 @@ def part_of(texts: Any, name: str, pat: str | None, n: int, regex: bool | None, 
 def found_natively(texts: Any, pat: Any, flags: Any) -> Any:
     if isinstance(pat, re.Pattern) and not flags:
         pat, flags = pat.pattern, pat.flags
-    return native_call("str.findall", texts, {"pat": pat, "flags": flags}) if is_str(texts.dtype) else None
+    return _accessor_calls.native_call("str.findall", texts, {"pat": pat, "flags": flags}) if is_str(texts.dtype) else None
 
 
 def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> Any:
@@ -66,7 +62,7 @@ def lists(texts: Any, method: Method, args: tuple, kwargs: dict[str, Any]) -> An
             found = cut_natively(f"str.{name}", texts, name, args[0], kwargs["n"], kwargs.get("regex"))
         return None if found is None else with_suffix(found, _nested.PYTHON)
 
-    made = dispatch(native, lambda: rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs))
+    made = dispatch(native, lambda: _rowwise.rowwise(method, texts, *args, meta=pd.Series([["a"]], name=texts.name), **kwargs))
     made._cut = texts, method, args, kwargs
     return made
 
@@ -94,7 +90,7 @@ def objects_like(column: Any, index: pd.Index) -> pd.Series:
         if _carried.is_any(column.dtype):  # whose dropna() needs an example
             is_there = column.notna()
             column = new_series(_abi.dk_filter(column._frame, is_there._frame))
-        there: Any = column._head(1, 1) if reads_early() and is_partitionwise(column) else ()
+        there: Any = column._head(1, 1) if reads_early() and _meta.is_partitionwise(column) else ()
         there = there if len(there) else column.head(1, npartitions=-1)
         if isinstance(column.dtype, pd.ArrowDtype):
             return pd.Series(there.array.take([0 if len(there) else -1] * len(index), allow_fill=True), index, name=column.name)
@@ -111,14 +107,15 @@ def exploded(column: Any) -> Any:
     if not _carried.is_objects(column.dtype):
         choose_rows_by_types()
         return column
-    return with_divisions_of(column, exploded_rows(column) if is_exploded_natively(column) else exploded_by_pandas(column))
+    made = exploded_rows(column) if is_exploded_natively(column) else exploded_by_pandas(column)
+    return _mapped.with_divisions_of(column, made)
 
 
 def exploded_by_pandas(column: Any) -> Any:
     found = column._example().explode().infer_objects().rename(column.name)
     if hasattr(column, "_cut"):  # the lists are not needed themselves
         texts, method, args, kwargs = column._cut
-        return rowwise(Pieces(method.__name__), texts, *args, meta=found, **kwargs)
+        return _rowwise.rowwise(Pieces(method.__name__), texts, *args, meta=found, **kwargs)
     return on_partitions("explode", column, meta=found)
 
 
@@ -180,7 +177,8 @@ class Accessor:
         if not callable(of) and not isinstance(of, (pd.Series, pd.DataFrame)):  # freq, which belongs to the type
             return of
         function = Taken(self._accessor, name)
-        return functools.partial(rowwise, function, self._series) if callable(of) else rowwise(function, self._series)
+        call = functools.partial(_rowwise.rowwise, function, self._series)
+        return call if callable(of) else call()
 
     def _of_lists(self, name: str, *args: Any, **kwargs: Any) -> Any:
         return of_lists(self._series, name, *args, **kwargs)
@@ -212,7 +210,7 @@ class Parts(Accessor):
         def by_pandas() -> Any:
             items = items_like(method, args, kwargs)
             meta = texts._example() if isinstance(items[0], str) else pd.Series(items, name=texts.name)
-            return rowwise(Taken("str", "get"), self._series, i, meta=meta)
+            return _rowwise.rowwise(Taken("str", "get"), self._series, i, meta=meta)
 
         return dispatch(lambda: list_method(self._series, "get", i) if part is None else part, by_pandas)
 
@@ -241,7 +239,7 @@ class Cutting:
         if parts[0] is not None:
             return side_by_side(parts, range(count))
         meta = pd.DataFrame({i: series._example() for i in range(count)})
-        return rowwise(Widened(name, count), series, pat, n=n, meta=meta, **options)
+        return _rowwise.rowwise(Widened(name, count), series, pat, n=n, meta=meta, **options)
 
     def split(self, pat: str | None = None, n: int = -1, expand: bool = False, regex: bool | None = None) -> Any:
         """Splits each string at a separator.
@@ -308,7 +306,8 @@ class Cutting:
         """
         series: Any = self._series  # type: ignore[attr-defined]
         if others is None:
-            return reduced(with_all_rows(Method("str", "cat"), series._cast(STR), sep=sep, na_rep=na_rep), "first")
+            joined = _gather.with_all_rows(Method("str", "cat"), series._cast(STR), sep=sep, na_rep=na_rep)
+            return _scalar_results.reduced(joined, "first")
         texts = [series, *(others if isinstance(others, (list, tuple)) else [others])]
         are_lazy = len(texts) < 30 and all(isinstance(one, type(series)) and is_str(one.dtype) for one in texts)
         if are_lazy and all(is_beside(series, one) for one in texts):
@@ -317,7 +316,7 @@ class Cutting:
             frames = (_abi.dk_frame * (len(texts) + 1))(separator._frame, *(one._frame for one in texts))
             return type(series)(_abi.dk_call(b"str.join", frames, len(frames))).rename(series.name)
         if join not in ("left", None) and not all(isinstance(one, type(series)) and is_beside(series, one) for one in texts):
-            return with_all_rows(Method("str", "cat"), series, others, sep=sep, na_rep=na_rep, join=join)
+            return _gather.with_all_rows(Method("str", "cat"), series, others, sep=sep, na_rep=na_rep, join=join)
         return on_partitions("str.cat", series, others, sep=sep, na_rep=na_rep)
 
 

@@ -15,14 +15,12 @@ from ..._conversion._pandas_schema import plain_labels
 from .._calls._arguments import is_near, literal, operand
 from .._calls._native import made_of
 from .._expression._kinds import MultiIndexBase, ScalarBase
-from .._functions._gather import gathered
-from .._functions._mapped import divided
+from .._functions import _gather, _mapped
 from .._functions._numbered import numbers_of, placed
+from . import _from_array, _loc_assignment
 from ._dask_collections import is_dask_array
-from ._from_array import column_of
 from ._iloc import columns_of
 from ._lazy_array import Array
-from ._loc_assignment import put
 from ._logical_columns import rows_by_index
 from ._object_keys import rows_by_objects
 
@@ -55,7 +53,7 @@ class Loc:
     def __setitem__(self, key: Any, value: Any) -> None:
         """Changes the object that this belongs to, as df["x"] = ... does. Others that were built from it stay as they are."""
         rows: Any = self._rows
-        rows._handle = put(rows, key, value)._handle
+        rows._handle = _loc_assignment.put(rows, key, value)._handle
 
 
 def of_several_levels(rows: Any, key: Any) -> Any:
@@ -82,7 +80,7 @@ def rows_of(rows: Any, key: Any) -> Any:
     if isinstance(key, Array):
         key = key.beside(rows.index.to_series())
     if is_dask_array(key):
-        key = column_of(rows, key) if key.dtype == bool and key.numblocks == (rows.npartitions,) else key.compute()
+        key = _from_array.column_of(rows, key) if key.dtype == bool and key.numblocks == (rows.npartitions,) else key.compute()
     if isinstance(key, _lifetime.Lazy):
         if hasattr(key, "dtype") and hasattr(key, "npartitions") and key.dtype in ("bool", "boolean"):
             return rows[key]
@@ -97,7 +95,7 @@ def rows_of(rows: Any, key: Any) -> Any:
         return in_any_order(rows, found, key.start, key.stop) if isinstance(key, slice) else found
     if is_logical or isinstance(rows._index_type, pd.CategoricalDtype):
         key = key if isinstance(key, slice) or pd.api.types.is_list_like(key) else [key]
-        return gathered("loc", rows).map_partitions(by_categories, key, meta=rows._example())
+        return _gather.gathered("loc", rows).map_partitions(by_categories, key, meta=rows._example())
     if isinstance(key, slice):
         if key.step is not None and key.step != 1:
             raise NotImplementedError(f"loc[{key}]: a step needs the number of rows before each partition; use loc without it")
@@ -113,7 +111,8 @@ def rows_of(rows: Any, key: Any) -> Any:
     is_division = made.npartitions == 2 and len(set(made.divisions)) == 1 and made.known_divisions
     if not is_division:
         return made
-    return divided(made._like(_abi.dk_coalesce(made._frame)), made.divisions[1:])  # the first would be empty, and head() with it
+    # The first partition would be empty, and head() with it.
+    return _mapped.divided(made._like(_abi.dk_coalesce(made._frame)), made.divisions[1:])
 
 
 def of_periods(rows: Any, key: Any) -> Any:
@@ -257,7 +256,7 @@ def listed(rows: Any, keys: Any) -> Any:
     finally:
         _abi.dk_table_unref(table)
     is_sorted = labels.dtype == rows._index_type and len(labels) and labels.is_monotonic_increasing
-    return divided(made, labels.iloc[[0, -1]]) if is_sorted and rows.known_divisions and made.npartitions == 1 else made
+    return _mapped.divided(made, labels.iloc[[0, -1]]) if is_sorted and rows.known_divisions and made.npartitions == 1 else made
 
 
 def span_of(key: Any, dtype: Any) -> tuple[int, int]:

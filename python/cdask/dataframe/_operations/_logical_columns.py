@@ -11,8 +11,7 @@ import pandas as pd
 from ... import _abi
 from ..._conversion import _dtypes, _logical
 from ..._support._pandas_versions import holds_strings, pandas_dtype
-from .._functions._meta import is_near
-from .._functions._rowwise import rowwise
+from .._functions import _meta, _rowwise
 from .._types._arrow_backed import dtype_of_name, with_marks_of
 from ._lists import Accessor
 
@@ -45,7 +44,7 @@ def cast_natively(column: Any, dtype: Any) -> Any:
     """astype() from or to a logical type; None: pandas has to do it. Wide times stay wide in every unit that can be."""
     source, wanted = column.dtype, pd.api.types.pandas_dtype(dtype)
     if _logical.is_decimal(source) and wanted.kind in "iu":  # with `meta`, because dummy decimals have fractions
-        return rowwise(decimals_as_integers, column, wanted, meta=pd.Series(dtype=wanted, name=column.name))
+        return _rowwise.rowwise(decimals_as_integers, column, wanted, meta=pd.Series(dtype=wanted, name=column.name))
     if _logical.is_decimal(wanted):
         is_native = _logical.is_decimal(source) or source.kind in "iuf" or holds_strings(source)
     elif _logical.is_decimal(source):
@@ -61,7 +60,7 @@ def cast_natively(column: Any, dtype: Any) -> Any:
 
 def has_far_strings(column: Any) -> bool:
     """Whether a sample of strings has a timestamp outside 1677 to 2262. It is taken only where that needs no other rows."""
-    if not is_near(column):
+    if not _meta.is_near(column):
         return False
     numbers = sorted(set(np.linspace(0, column.npartitions - 1, SAMPLED_PARTITIONS).astype(int).tolist()))
     heads = [column.partitions[number].head(SAMPLED_ROWS, compute=False) for number in numbers]

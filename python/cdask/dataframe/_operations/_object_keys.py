@@ -27,8 +27,8 @@ from ..._support._pandas_versions import STR, strings_from_arrow
 from .._calls._arguments import operand
 from .._calls._native import made_of, native_concat
 from .._expression._kinds import new_series
-from .._functions._rowwise import rowwise
-from .._support._typed import type_with_na
+from .._functions import _rowwise
+from .._support import _typed
 
 MANY = 1_000_000  # objects in one task, of which the user is told
 
@@ -106,8 +106,8 @@ def as_objects(column: Any, has_none: bool = False) -> Any:
         return column._like(_abi.dk_astype(column._frame, _carried.OBJECT))
     tag = 0 if has_none else tag_of(missing_value_of(column))
     if isinstance(column.dtype, np.dtype) and column.dtype.kind in "iub":
-        column = column.astype(type_with_na(column.dtype))
-    return objects_of(rowwise(to_tagged_objects, column, tag, meta=pd.Series(["a"], dtype=STR, name=column.name)))
+        column = column.astype(_typed.type_with_na(column.dtype))
+    return objects_of(_rowwise.rowwise(to_tagged_objects, column, tag, meta=pd.Series(["a"], dtype=STR, name=column.name)))
 
 
 def have_common_type(columns: list[Any]) -> bool:
@@ -134,11 +134,11 @@ def rows_by_objects(rows: Any, key: Any) -> Any:
     """`rows.loc[key]` for a slice, a list or a value of an index of Python objects. A tuple is a value."""
     labels = rows.index.to_series()
     if isinstance(key, slice):
-        masks = [rowwise(compare, labels, end, meta=pd.Series([True])) & labels.notna()
+        masks = [_rowwise.rowwise(compare, labels, end, meta=pd.Series([True])) & labels.notna()
                  for end, compare in ((key.start, operator.ge), (key.stop, operator.le)) if end is not None]
         return rows[functools.reduce(operator.and_, masks)] if masks else rows
     wanted = list(key) if pd.api.types.is_list_like(key) and not isinstance(key, tuple) else [key]
-    found = rows[rowwise(is_among, labels, wanted, meta=pd.Series([True]))].repartition(npartitions=1)
+    found = rows[_rowwise.rowwise(is_among, labels, wanted, meta=pd.Series([True]))].repartition(npartitions=1)
     return found.map_partitions(rows_at, wanted, meta=rows._example())
 
 
@@ -171,8 +171,9 @@ def replaced(columns: list[Any], candidates: Any, function: Callable) -> list[An
     """Lazy columns of strings, in which the distinct `candidates` are replaced as in replacement_table()."""
     table_of = functools.update_wrapper(functools.partial(replacement_table, function), function)
     table_of.keeps_rows = False  # type: ignore[attr-defined]
-    table = rowwise(table_of, candidates.repartition(npartitions=1), meta=pd.DataFrame({"old": ["a"], "new": ["a"]}, dtype=STR))
-    return [rowwise(Replaced(), column, table, meta=pd.Series(["a"], dtype=STR, name=column.name)) for column in columns]
+    table = _rowwise.rowwise(table_of, candidates.repartition(npartitions=1),
+                             meta=pd.DataFrame({"old": ["a"], "new": ["a"]}, dtype=STR))
+    return [_rowwise.rowwise(Replaced(), column, table, meta=pd.Series(["a"], dtype=STR, name=column.name)) for column in columns]
 
 
 def are_copies(objects: np.ndarray) -> bool:

@@ -14,10 +14,10 @@ from ..._conversion._type_info import has_nullable_categories
 from ..._support._absent import missing
 from ..._support._pandas_versions import STR, holds_strings
 from .._expression._kinds import new_series
+from .._functions import _rowwise
 from .._functions._dispatch import on_partitions
 from .._functions._methods import Method
-from .._functions._rowwise import rowwise
-from .._types._categories import dtype_of
+from .._types import _categories
 from ._accessor_methods import accessor_method, check_repeats
 from ._lists import Cutting, lists
 
@@ -31,7 +31,7 @@ def has_string_categories(series: Series) -> bool:
     source = new_series(_abi.dk_category_source(series._frame))
     if not knows_categories(source.dtype):
         require_real_types()  # programs ask hasattr(series, "str")
-    return dtype_of(source).categories.inferred_type in ("string", "empty")
+    return _categories.dtype_of(source).categories.inferred_type in ("string", "empty")
 
 
 class Texts(Cutting):
@@ -110,7 +110,7 @@ class Texts(Cutting):
         """
         words = self._series.drop_duplicates().compute().str.get_dummies(sep).columns
         meta = pd.DataFrame({word: pd.Series(dtype="int64") for word in words})
-        return rowwise(Dummies(list(words)), self._series, sep, meta=meta)
+        return _rowwise.rowwise(Dummies(list(words)), self._series, sep, meta=meta)
 
     capitalize = accessor_method("str", "capitalize")
     casefold = accessor_method("str", "casefold")

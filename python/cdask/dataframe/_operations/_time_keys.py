@@ -9,7 +9,7 @@ from typing import Any
 import pandas as pd
 from pandas.tseries import offsets
 
-from ._bins import Bins, bin_labels
+from . import _bins
 
 DAY = pd.Timedelta("1D")
 
@@ -38,4 +38,4 @@ def time_key(times: Any, by: Any) -> Any:
         is_same = getattr(times.dtype, "tz", None) is None or length == DAY
         if DAY % length == pd.Timedelta(0) and is_same:  # where clocks are changed, an hour may occur twice
             return times.dt.floor(f"{length.as_unit('ns').value}ns")
-    return bin_labels(times, Bins(by.freq, **options))
+    return _bins.bin_labels(times, _bins.Bins(by.freq, **options))

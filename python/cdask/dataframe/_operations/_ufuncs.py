@@ -6,18 +6,20 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._support import _unpatched
 from .._calls._arguments import operand
 from .._calls._gaps import called, for_function, has_gaps
 from .._calls._native import made_of
 from .._calls._same_rows import columns_of, is_beside, labelled, named_like
 from .._expression._kinds import FrameBase, ScalarBase
-from .._functions._lookups import is_series
+from .._functions import _lookups
 from .._types._integers import numpy_dtype
 
 NAMES = ("sqrt cbrt exp exp2 expm1 log log2 log10 log1p sin cos tan arcsin arccos arctan sinh cosh tanh arcsinh arccosh arctanh "
          "radians degrees fabs rint floor ceil trunc sign square isnan isinf isfinite "
          "arctan2 hypot copysign fmod fmax fmin maximum minimum")
-FUNCTIONS = {getattr(np, name): name for name in NAMES.split()} | {np.deg2rad: "radians", np.rad2deg: "degrees"}
+FUNCTIONS = {getattr(_unpatched.np, name): name for name in NAMES.split()} | {
+    _unpatched.np.deg2rad: "radians", _unpatched.np.rad2deg: "degrees"}
 NUMBERS = (int, float, np.integer, np.floating)
 
 
@@ -42,17 +44,17 @@ def sample_of(thing: Any, allows_na: bool) -> Any:
     """What stands for an input when NumPy chooses the dtype; None: the library does not take it."""
     if isinstance(thing, NUMBERS):
         return thing
-    if not is_series(thing) and not isinstance(thing, ScalarBase):
+    if not _lookups.is_series(thing) and not isinstance(thing, ScalarBase):
         return None
     dtype = numpy_dtype(thing.dtype) if allows_na and not isinstance(thing.dtype, pd.ArrowDtype) else thing.dtype
     if not isinstance(dtype, np.dtype) or dtype.kind not in "iuf":
         return None
-    return np.ones(1, dtype) if is_series(thing) else dtype.type(1) if dtype.itemsize == 8 else None
+    return np.ones(1, dtype) if _lookups.is_series(thing) else dtype.type(1) if dtype.itemsize == 8 else None
 
 
 def of_columns(function: np.ufunc, inputs: Any) -> Any:
-    inputs = [for_function(one) if is_series(one) else one for one in inputs]
-    columns, samples = list(filter(is_series, inputs)), [sample_of(one, len(inputs) == 1) for one in inputs]
+    inputs = [for_function(one) if _lookups.is_series(one) else one for one in inputs]
+    columns, samples = list(filter(_lookups.is_series, inputs)), [sample_of(one, len(inputs) == 1) for one in inputs]
     if not columns or not is_beside(columns[0], columns[-1]) or any(sample is None for sample in samples):
         return None
     name = FUNCTIONS[function]

@@ -1,1 +1,4 @@
 """Helpers that know pandas alone."""
+from ..._support._deferred import deferred_modules
+
+__getattr__ = deferred_modules(__name__)

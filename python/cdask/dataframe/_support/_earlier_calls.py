@@ -55,6 +55,8 @@ OF_SERIES_RENAME = Earlier(rename)
 OF_GROUP_SPREAD = Earlier(aggregate, 0, NOT_DDOF)
 OF_GROUP_NUNIQUE = Earlier(aggregate, 0, (NoneType,))
 
+signature_of = functools.cache(inspect.signature)
+
 
 def binds(signature: inspect.Signature, args: tuple, kwargs: dict[str, Any]) -> bool:
     try:
@@ -66,9 +68,10 @@ def binds(signature: inspect.Signature, args: tuple, kwargs: dict[str, Any]) -> 
 
 def with_earlier_calls(method: Function, earlier: Earlier) -> Function:
     """`method`, which also takes the calls of `earlier`. help() shows today's signature only."""
-    today, before = inspect.signature(method), inspect.signature(earlier.translate)
+    before = signature_of(earlier.translate)
 
     def is_earlier(args: tuple, kwargs: dict[str, Any]) -> bool:
+        today = signature_of(method)  # not at the import, which it would slow down
         is_marked = len(args) > earlier.position and type(args[earlier.position]) in earlier.types
         is_of_today = kwargs.keys() <= today.parameters.keys() and binds(today, (None, *args), kwargs)
         return (is_marked or not is_of_today) and binds(before, args, kwargs)

@@ -1,1 +1,4 @@
 """pandas' dtypes as the library's types, and back."""
+from ..._support._deferred import deferred_modules
+
+__getattr__ = deferred_modules(__name__)

@@ -19,7 +19,7 @@ from ..._conversion._dtypes import backed_dtype, has_backed_form, has_mark, is_a
 from ..._conversion._retyping import marked, with_columns, with_levels
 from ..._conversion._type_info import has_arrow_mark, info, is_masked, unmarked
 from ..._support._pandas_versions import is_str
-from .._support._typed import type_with_na
+from .._support import _typed
 
 
 def dtype_of_name(dtype: Any) -> Any:
@@ -125,7 +125,7 @@ def with_missing_of(made: Any, times: Any) -> Any:
     """Numbers, bools or strings that pandas made of a column of Arrow-backed times, with <NA> where those are missing."""
     if made.ndim != 1 or times.ndim != 1 or not arrow_times(times) or made.dtype.kind not in "biuf" and not is_str(made.dtype):
         return made
-    dtype = "string" if is_str(made.dtype) else "Float64" if made.dtype.kind == "f" else type_with_na(made.dtype)
+    dtype = "string" if is_str(made.dtype) else "Float64" if made.dtype.kind == "f" else _typed.type_with_na(made.dtype)
     return marked(made.astype(dtype).where(times.notna()))
 
 

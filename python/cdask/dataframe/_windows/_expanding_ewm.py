@@ -15,12 +15,10 @@ from ..._conversion import _carried
 from ..._support._absent import missing
 from .._calls._same_rows import is_beside
 from .._expression._kinds import SeriesBase
+from .._functions import _rowwise, _whole_groups
 from .._functions._numbered import placed
-from .._functions._rowwise import matched
-from .._functions._whole_groups import on_whole_columns
 from .._groups._group_aggregates import of_windows
-from .._operations._logical_methods import by_columns
-from .._operations._reductions import window_numbers_of
+from .._operations import _logical_methods, _reductions
 from .._support._pipe import pipe
 
 DOC = """Computes `{name}` over the window of each row.
@@ -79,7 +77,7 @@ class AllWindows:
         if name == "agg" and isinstance(func, (dict, list, tuple)):
             options.pop("func", None)
             return of_windows(self, func, args[1:], options, getattr(pd.api.typing, type(self).__name__))
-        rows = window_numbers_of(self._rows, options.pop("numeric_only", False))
+        rows = _reductions.window_numbers_of(self._rows, options.pop("numeric_only", False))
         others = [] if self._times is None else [self._times]
         if name in ("cov", "corr"):
             other, args = (args[0], args[1:]) if args else (options.pop("other", None), args)
@@ -92,17 +90,17 @@ class AllWindows:
             if column.dtype.kind not in "biuf" and not _carried.is_carried(column.dtype) and "count" not in (name, func):
                 raise pd.errors.DataError(f"{self._kind}().{name}(): column {column.name!r} is not numeric: its dtype is "
                                           f"{column.dtype}")
-            return on_whole_columns(call, column, *others, dtype=np.dtype("float64"), name=f"{self._kind}().{name}")
+            return _whole_groups.on_whole_columns(call, column, *others, dtype=np.dtype("float64"), name=f"{self._kind}().{name}")
         if rows.ndim == 2:
-            return by_columns(rows, of_column)
+            return _logical_methods.by_columns(rows, of_column)
         return of_column(rows).rename(rows.name if name not in ("cov", "corr") or others[-1].name == rows.name else None)
 
 
 def beside_rows(rows: Any, values: Any) -> Any:
     """A lazy or pandas column, an index or an array, as a column with the same rows."""
     if isinstance(values, SeriesBase):
-        return values if is_beside(rows, values) else matched(rows, values)
-    return matched(rows, values) if isinstance(values, pd.Series) else placed(rows, np.asarray(values))
+        return values if is_beside(rows, values) else _rowwise.matched(rows, values)
+    return _rowwise.matched(rows, values) if isinstance(values, pd.Series) else placed(rows, np.asarray(values))
 
 
 def window_method(kind: str, name: str) -> Callable:

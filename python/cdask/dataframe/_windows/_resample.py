@@ -13,17 +13,14 @@ from ... import _abi
 from ..._conversion import _axes, _logical
 from .._calls._same_rows import beside, columns_of
 from .._expression._index_levels import indexed_by, levels_of
-from .._functions._dispatch import tell_of_gathering
-from .._functions._rowwise import rowwise
-from .._functions._whole_groups import returned
+from .._functions import _gather, _rowwise, _whole_groups
+from .._groups import _group_runs, _grouped_rows
 from .._groups._group_aggregates import is_plain, plain
 from .._groups._group_labels import named_like
-from .._groups._group_runs import indexed_by_position
 from .._groups._groupby import GroupBy
-from .._groups._grouped_rows import Called
-from .._operations._bins import NATIVE, Bins, Constants, OfNoRows, bin_labels, offset_of, rule_of, with_all_bins
-from .._support._exact_results import by_column
-from ._bin_functions import OfEmptyBin, applied_to_whole_bins, warn_of_objects
+from .._operations import _bins
+from .._support import _exact_results
+from . import _bin_functions
 
 if TYPE_CHECKING:
     from .._expression._typing import ResampledSeries
@@ -54,7 +51,7 @@ class Upsampled:
     adds_gaps = True
     keeps_rows = False
 
-    def __init__(self, bins: Bins, name: str, args: tuple, options: dict[str, Any]) -> None:
+    def __init__(self, bins: _bins.Bins, name: str, args: tuple, options: dict[str, Any]) -> None:
         self.bins, self.__name__, self.given = bins, name, (args, options)
 
     def __call__(self, rows: Any) -> Any:
@@ -88,7 +85,7 @@ def in_time_order(bins: Resampler, method: Callable[[Resampler], Any], needs_ind
         return method(bins._by_key())
     levels = levels_of(own) if needs_index else []
     rows = beside([times, own, *levels])
-    names, found = rows._names(), indexed_by_position(rows)
+    names, found = rows._names(), _group_runs.indexed_by_position(rows)
     found = found.assign(position=levels_of(found)[0]).sort_values(["0", "position"])
     if levels:
         shown = [found[name].rename(level.name) for name, level in zip(names[-len(levels):], levels, strict=True)]
@@ -96,7 +93,7 @@ def in_time_order(bins: Resampler, method: Callable[[Resampler], Any], needs_ind
     sorted_rows = named_like(own, columns_of(found)[1:len(names) - len(levels)])
     made = method(by_label(sorted_rows, {**bins._options, "times": found["0"].rename(times.name), "is_in_order": True}, False))
     back = beside([made, found["position"]])
-    return named_like(made, columns_of(returned(back.set_index(back._names()[-1], sort=False), rows)))
+    return named_like(made, columns_of(_whole_groups.returned(back.set_index(back._names()[-1], sort=False), rows)))
 
 
 def upsampling(name: str, what: str) -> Callable:
@@ -109,9 +106,9 @@ def upsampling(name: str, what: str) -> Callable:
         call, rows = Upsampled(self._options["bins"], name, args, options), self._own().repartition(npartitions=1)
         example = call(rows._example().iloc[:1])  # two made-up times may be many bins from each other
         if name == "interpolate":
-            example = by_column(lambda one: one.astype("float64") if one.dtype.kind in "biuf" else one, example)
-        tell_of_gathering(name, self._rows)
-        return rowwise(call, rows, meta=example)
+            example = _exact_results.by_column(lambda one: one.astype("float64") if one.dtype.kind in "biuf" else one, example)
+        _gather.tell_of_gathering(name, self._rows)
+        return _rowwise.rowwise(call, rows, meta=example)
     method.__name__, method.__qualname__ = name, f"Resampler.{name}"
     method.__doc__ = UPSAMPLED.format(name=name, what=what)
     return method
@@ -213,7 +210,7 @@ class Resampler(GroupBy):
     def agg(self, func: Any = None, *args: Any, **named: Any) -> Any:
         if not callable(plain(func)):
             return GroupBy.agg(self, func, *args, **named)
-        made = None if self._options.get("is_grouper") else applied_to_whole_bins(self, func, args, named)
+        made = None if self._options.get("is_grouper") else _bin_functions.applied_to_whole_bins(self, func, args, named)
         return GroupBy.agg(self._with(meta=named.get("meta")), func, *args, **named) if made is None else made
 
     functools.update_wrapper(agg, GroupBy.agg)  # as a decorator, it would hide from pyright that this is a method
@@ -268,7 +265,7 @@ class Resampler(GroupBy):
 
     def _with_places(self, name: str, args: tuple, options: dict[str, Any]) -> Any:
         made = getattr(GroupBy, name)(self._by_key()._with(as_index=True), *args, **options)
-        made = self._with_bins(made, Constants([None] * len(made._names())))
+        made = self._with_bins(made, _bins.Constants([None] * len(made._names())))
         return GroupBy._of_functions(self, made, None)
 
     def transform(self, func: Any, *args: Any, **options: Any) -> Any:
@@ -296,22 +293,23 @@ class Resampler(GroupBy):
         if self._options.get("is_plain"):
             return made
         if self._keys:
-            made = self._with_bins(made, Constants(of_nothing or [None] * len(made._names())))
-        made = _axes.with_property(made, _axes.FREQUENCY, offset_of(self._options["bins"].rule))
+            made = self._with_bins(made, _bins.Constants(of_nothing or [None] * len(made._names())))
+        made = _axes.with_property(made, _axes.FREQUENCY, _bins.offset_of(self._options["bins"].rule))
         return GroupBy._of_functions(self, made, None)
 
     def _with_bins(self, made: Any, nothing: Callable[[], list[Any]]) -> Any:
-        return with_all_bins(made, self._options["times"], self._options["bins"], nothing)
+        return _bins.with_all_bins(made, self._options["times"], self._options["bins"], nothing)
 
     def _for_functions(self) -> Resampler:
         return self if self._keys else by_label(self._own(), self._options, True)
 
-    def _of_functions(self, made: Any, function: Called) -> Any:
+    def _of_functions(self, made: Any, function: _grouped_rows.Called) -> Any:
         meta = self._options.get("meta") if function is not None and function.runs_user_code else None
         if meta is not None and not self._options.get("is_grouper"):
-            warn_of_objects(made, meta)
+            _bin_functions.warn_of_objects(made, meta)
         if not isinstance(made._example().index, pd.MultiIndex):
-            made = self._with_bins(made, (OfNoRows if meta is None else OfEmptyBin)(self._own()._example(), function))
+            of_nothing = _bins.OfNoRows if meta is None else _bin_functions.OfEmptyBin
+            made = self._with_bins(made, of_nothing(self._own()._example(), function))
         elif function is not None and function.calls[0][0] == "apply" and not self._options["adds_keys"]:
             return made.droplevel(0)
         return GroupBy._of_functions(self, made, function)
@@ -331,13 +329,13 @@ def by_label(rows: Any, options: dict[str, Any], is_sorted: bool) -> Resampler:
         options = {**options, "is_in_order": True}
         sorted_times, *columns = columns_of(beside([times, rows]).sort_values("0"))
         times, rows = sorted_times.rename(times.name), named_like(rows, columns)
-    return keyed(rows, bin_labels(times, options["bins"]), {**options, "times": times})
+    return keyed(rows, _bins.bin_labels(times, options["bins"]), {**options, "times": times})
 
 
 def is_native(rule: Any, closed: str | None) -> bool:
     """Whether the library knows the rule, or pandas does not."""
-    offset = offset_of(rule)
-    return offset is None or isinstance(offset, NATIVE) or (offset == offsets.BDay() and closed != "right")
+    offset = _bins.offset_of(rule)
+    return offset is None or isinstance(offset, _bins.NATIVE) or (offset == offsets.BDay() and closed != "right")
 
 
 def resampled(rows: Any, rule: Any, closed: str | None, label: str | None, on: str | None, origin: Any,
@@ -345,14 +343,15 @@ def resampled(rows: Any, rule: Any, closed: str | None, label: str | None, on: s
     options = {"closed": closed, "label": label, "origin": origin, "offset": offset}
     times = rows.index.to_series() if on is None else rows[on]
     own = rows if on is None else rows[[name for name in rows._names() if name != on]]
-    kept = {"bins": Bins(rule, **options), "times": times, "has_column": on is not None, "whole": rows, "adds_keys": group_keys}
+    kept = {"bins": _bins.Bins(rule, **options), "times": times, "has_column": on is not None, "whole": rows,
+            "adds_keys": group_keys}
     if times.dtype.kind != "m" and is_native(rule, closed) and not _logical.is_wide(times._types()[0]):
         origin = origin if isinstance(origin, str) else pd.Timestamp(origin)
         words = {name: None if value is None else str(value).encode()
                  for name, value in {"closed": closed, "label": label, "on": on, "origin": origin}.items()}
         moved = 0 if offset is None else pd.Timedelta(offset).as_unit("ns").value
         filled = _abi.dk_resample_options(offset_ns=moved, **words)
-        return Resampler(_abi.dk_resample(rows._frame, rule_of(rule).encode(), ctypes.byref(filled)), own, None, **kept)
+        return Resampler(_abi.dk_resample(rows._frame, _bins.rule_of(rule).encode(), ctypes.byref(filled)), own, None, **kept)
     if times.dtype.kind not in "Mm":
         raise TypeError(f"resample: {'the index' if on is None else f'column {on!r}'} is {times.dtype}, not datetime64[ns]: "
                         "resample needs timestamps, in the index or in the column that `on` names")

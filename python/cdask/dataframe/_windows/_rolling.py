@@ -14,15 +14,12 @@ from ..._support._absent import missing
 from .._calls._arguments import operand
 from .._calls._gaps import is_placeholder
 from .._calls._same_rows import beside, have_other_rows
-from .._functions._mapped import Overlapped, with_neighbours
-from .._functions._rowwise import matched
-from .._functions._whole_groups import by_column
+from .._functions import _mapped, _rowwise, _whole_groups
 from .._groups._group_aggregates import of_windows, plain
-from .._operations._bins import offset_of, rule_of
+from .._operations import _bins, _reductions
 from .._operations._iloc import rows_at
-from .._operations._reductions import window_numbers_of
 from .._support._pipe import pipe
-from .._types._categories import categories_like
+from .._types import _categories
 
 AGGREGATES = {"sum": "The sum", "mean": "The mean", "min": "The minimum", "max": "The maximum",
               "count": "The number of values", "std": "The standard deviation", "var": "The variance"}
@@ -111,18 +108,18 @@ def step_of(step: Any, is_count: bool) -> int:
 
 def as_numbers(column: Any) -> Any:
     """pandas casts categories and a column of None to floats, which it cannot do with their dummy values."""
-    is_numeric = column.dtype == "category" and categories_like(column).dtype.kind in "biuf"
+    is_numeric = column.dtype == "category" and _categories.categories_like(column).dtype.kind in "biuf"
     return column.astype("float64") if is_numeric or is_placeholder(column) else column
 
 
 def native(name: str) -> Callable:
     def method(self: Rolling, *args: Any, **options: Any) -> Any:
-        rows = window_numbers_of(self._rows, options.pop("numeric_only", False))
+        rows = _reductions.window_numbers_of(self._rows, options.pop("numeric_only", False))
         own = self if rows is self._rows else self._of(rows, self._place)
         is_plain = not args and all(value == {"ddof": 1}.get(option) for option, value in options.items())
         if not is_plain or own._options["win_type"] or (own._window.time and own._window.center):
             return own._finished(own._by_pandas(name, *args, **options))
-        return own._finished(by_column(rows, lambda some: own._of(some)._native(name),
+        return own._finished(_whole_groups.by_column(rows, lambda some: own._of(some)._native(name),
                                        lambda column: own._of(as_numbers(column))._by_pandas(name)))
     method.__name__, method.__qualname__ = name, f"Rolling.{name}"
     method.__doc__ = AGGREGATE.format(what=AGGREGATES[name], name=name, also=", as are infinities", who="")
@@ -159,7 +156,7 @@ class Rolling:
         self._options = {"window": operator.index(window) if is_count else window, "min_periods": min_periods,
                          "center": center, "closed": closed, "win_type": win_type}
         self._window = _abi.dk_window(
-            rows=operator.index(window) if is_count else 0, time=None if is_count else rule_of(window).encode(),
+            rows=operator.index(window) if is_count else 0, time=None if is_count else _bins.rule_of(window).encode(),
             min_periods=min_periods or (0 if min_periods is None else -1), center=center,
             closed=None if closed is None else closed.encode())
 
@@ -207,22 +204,22 @@ class Rolling:
         """pandas gets each partition with so many rows around it that no window misses any."""
         if self._window.time:
             window = self._options["window"]  # a frequency such as "h" needs no number, unlike a Timedelta
-            reach = pd.Timedelta(getattr(offset_of(window), "nanos", window)) + pd.Timedelta(1, unit="ns")
+            reach = pd.Timedelta(getattr(_bins.offset_of(window), "nanos", window)) + pd.Timedelta(1, unit="ns")
         else:
             reach = self._window.rows + 1
         before, behind = reach, reach if self._options["center"] else 0
         if call.__name__ == "apply" and self._window.rows and not self._options.get("closed"):
             behind = (self._window.rows - 1) // 2 if self._options["center"] else 0  # more rows would repeat whole windows
             before = self._window.rows - 1 - behind
-        rows, function = self._rows, Overlapped(call, (), {})
+        rows, function = self._rows, _mapped.Overlapped(call, (), {})
         build = _abi.dk_map_rows if has_same_rows else _abi.dk_map_partitions
         calls_user = call.__name__ in ("apply", "agg")
         if self._times is None or not self._window.time:
-            return with_neighbours(function, rows, before, behind, call(rows._example()), build, calls_user=calls_user)
+            return _mapped.with_neighbours(function, rows, before, behind, call(rows._example()), build, calls_user=calls_user)
         together = beside([self._times, rows])
         timed = Timed(function, not hasattr(rows, "columns"), rows._names())
         example = together._example()
-        return with_neighbours(timed, together, before, behind, timed(example, example.iloc[:0], example.iloc[:0]), build,
+        return _mapped.with_neighbours(timed, together, before, behind, timed(example, example.iloc[:0], example.iloc[:0]), build,
                                together.set_index("0", drop=False, sort=False), calls_user=calls_user)
 
     sum = native("sum")
@@ -324,8 +321,8 @@ class Rolling:
         Series or DataFrame
             A pairwise result has one row per input row and column, with the column name as the last index level.
         """
-        own = self._of(window_numbers_of(self._rows, numeric_only))
-        return own._pair("cov", window_numbers_of(other, numeric_only), pairwise, ddof)
+        own = self._of(_reductions.window_numbers_of(self._rows, numeric_only))
+        return own._pair("cov", _reductions.window_numbers_of(other, numeric_only), pairwise, ddof)
 
     def corr(self, other: Any = None, pairwise: bool | None = None, ddof: int = 1, numeric_only: bool = False) -> Any:
         """Computes the rolling correlation of two columns, or of all pairs of columns.
@@ -349,8 +346,8 @@ class Rolling:
         Series or DataFrame
             A pairwise result has one row per input row and column, with the column name as the last index level.
         """
-        own = self._of(window_numbers_of(self._rows, numeric_only))
-        return own._pair("corr", window_numbers_of(other, numeric_only), pairwise, ddof)
+        own = self._of(_reductions.window_numbers_of(self._rows, numeric_only))
+        return own._pair("corr", _reductions.window_numbers_of(other, numeric_only), pairwise, ddof)
 
     def _pair(self, name: str, other: Any, pairwise: bool | None, ddof: int) -> Any:
         if self._step > 1:
@@ -358,7 +355,7 @@ class Rolling:
         rows, second = self._rows, self._rows if other is None else other
         if isinstance(other, (pd.Series, pd.DataFrame)) or have_other_rows(self._rows, other):
             rows, second = rows.align(operand(other), axis=0)
-            second = matched(rows, second)
+            second = _rowwise.matched(rows, second)
         has_pairs = hasattr(self._rows, "columns") and (pairwise or (other is None and pairwise is None))
         names = [one._names() if hasattr(one, "columns") else None for one in (self._rows, second)]
         options = {"ddof": ddof} if names == [None, None] else {"ddof": ddof, "pairwise": has_pairs}
