@@ -10,15 +10,18 @@ import sys
 if sys.version_info < (3, 10):
     raise ImportError("cdask needs Python 3.10 or newer, but this is " + sys.version.split()[0])
 
-from . import _abi, _moved, _wiring, config, local, multiprocessing, threaded
-from ._for_dask import _dask_hooks, _dask_libraries, _dask_ml
-from ._support import _absent, _submodules
-from ._binding._annotations import annotate, get_annotations
-from ._computing._collections import compute, explain, is_dask_collection, persist, visualize
-from ._binding._dashboard import dashboard
-from ._for_dask._dask_settings import get
-from .delayed import delayed
-from .local import get_sync
+from ._support import _collector
+
+with _collector.lasting_objects():
+    from . import _abi, _moved, _wiring, config, local, multiprocessing, threaded
+    from ._for_dask import _dask_hooks, _dask_libraries, _dask_ml
+    from ._support import _absent, _submodules
+    from ._binding._annotations import annotate, get_annotations
+    from ._computing._collections import compute, explain, is_dask_collection, persist, visualize
+    from ._binding._dashboard import dashboard
+    from ._for_dask._dask_settings import get
+    from .delayed import delayed
+    from .local import get_sync
 
 __all__ = ["annotate", "compute", "config", "dashboard", "delayed", "explain", "get", "get_annotations", "get_sync",
            "is_dask_collection", "local", "multiprocessing", "persist", "threaded", "visualize"]

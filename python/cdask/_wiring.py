@@ -4,7 +4,6 @@ from __future__ import annotations
 import functools
 from typing import Any
 
-from . import _services
 from ._computing import _journal, _replay
 from ._serializing import _pickling
 from ._support import _upcalls
@@ -23,6 +22,11 @@ def reduce_lazy(lazy: Any) -> Any:
     return recipes.reduced(lazy) or _pickling.pickled_for(None, reduce_to_results, lazy)
 
 
+def register_services() -> None:
+    from . import _services
+    _services.register()
+
+
 def run_on_worker(address: str, function: Any, *args: Any) -> Any:
     from .distributed import get_client
     return _journal.on_workers(get_client(), function, *args, workers=[address]).get(address)
@@ -39,7 +43,7 @@ def narwhals_namespace(version: Any) -> Any:
 
 
 def provide_upcalls() -> None:
-    _upcalls.register_services.provide(_services.register)
+    _upcalls.register_services.provide(register_services)
     _upcalls.reduce_lazy.provide(reduce_lazy)
     _upcalls.run_on_worker.provide(run_on_worker)
     _upcalls.narwhals_frame.provide(narwhals_frame)

@@ -9,6 +9,7 @@ import pytest
 from test_process import PRELUDE, run
 
 import cdask.dataframe as dd
+from cdask._support._deferred import DeferredModule
 
 QUERY = """
 import sys, pandas as pd
@@ -16,7 +17,9 @@ pd.DataFrame({"key": [1, 2, 1], "value": [1, 2, 3]}).to_parquet(__file__ + ".par
 rows = dd.read_parquet(__file__ + ".parquet")
 assert rows[rows.value > 1].groupby("key").value.sum().compute().sort_index().tolist() == [3, 2]
 unused = ("distributed", "cdask.distributed", "cdask.dataframe._translation", "cdask.dataframe._formats._sql",
-          "cdask.dataframe._formats._tables._iceberg", "cdask.dataframe._formats._writing")
+          "cdask.dataframe._formats._tables._iceberg", "cdask.dataframe._formats._writing",
+          "cdask.dataframe._groups._grouped_rows", "cdask.dataframe._groups._group_recipes",
+          "cdask.dataframe._operations._patterns")
 loaded = [name for name in sys.modules if name.startswith(unused)]
 assert not loaded, loaded
 """
@@ -25,6 +28,7 @@ assert not loaded, loaded
 def test_a_query_imports_what_it_uses(tmp_path):
     """The other modules add nothing to the classes and tables that the import of the package has prepared."""
     assert run("import cdask.dataframe as dd" + QUERY + """
+assert "concurrent.futures.process" not in sys.modules
 import importlib, pkgutil
 from cdask.dataframe import _recording as recording
 from cdask._support._upcalls import Upcall
@@ -33,7 +37,7 @@ def prepared():
                for one in vars(module).values() if type(one) is Upcall and hasattr(one, "function")}
     return {*upcalls, *recording.with_subclasses(recording.Collection, recording.GroupBy, *recording.HELPERS)}
 before = prepared()
-assert {*dd.__all__, "io", "utils"} <= set(dir(dd))
+assert {*dd.__all__, "extensions", "io", "utils"} <= set(dir(dd))
 for one in pkgutil.walk_packages(dd.__path__, "cdask.dataframe."):
     if not one.name.endswith("._hdf_tables"):  # which needs PyTables
         importlib.import_module(one.name)
@@ -93,6 +97,52 @@ def floors():
 with mock.patch("math.floor", lambda value: 7), mock.patch("json.JSONDecodeError"):
     assert floors() == [7] * 4
 assert floors() == [0, 1, 2, 3]
+""") == 0
+
+
+def test_a_deferred_module_stays_one_with_its_module(monkeypatch):
+    """After its first use no Python code runs for an attribute, and patches of either show in both."""
+    deferred = DeferredModule("colorsys")
+    module = pickle.loads(pickle.dumps(deferred))
+    assert deferred.ONE_THIRD == 1 / 3 and type(deferred).__getattribute__ is object.__getattribute__
+    monkeypatch.setattr(module, "ONE_THIRD", 1)
+    monkeypatch.setattr(deferred, "TWO_THIRD", 2)
+    assert (deferred.ONE_THIRD, module.TWO_THIRD) == (1, 2)
+    assert pickle.loads(pickle.dumps(deferred)) is module
+
+
+@pytest.mark.parametrize("first", ["pass", "gc.freeze()", "gc.disable()"])
+def test_the_import_leaves_the_collector_as_it_was(first):
+    assert run(f"""
+import gc, weakref
+class Cycle:
+    pass
+kept = []
+{first}
+def state():
+    return gc.isenabled(), any(one is kept for one in gc.get_objects())
+before = state()
+gc.collect()
+garbage = Cycle()
+garbage.itself, watched = garbage, weakref.ref(garbage)
+del garbage
+import cdask.dataframe
+assert state() == before
+assert watched() is None or {first != "pass"} or gc.get_freeze_count()
+""") == 0
+
+
+def test_a_crash_at_exit_keeps_its_message():
+    """The module of BrokenProcessPool cannot be imported then."""
+    assert run("""
+import atexit, os
+from cdask import _abi
+from cdask._binding._errors import exception
+@atexit.register
+def finish():
+    made = exception(_abi.dk_error(_abi.DK_ECRASH, message=b"killed"))
+    os._exit(not (isinstance(made, RuntimeError) and str(made) == "killed"))
+raise SystemExit(2)
 """) == 0
 
 

@@ -1,7 +1,6 @@
 """The library's errors as the exceptions that pandas and Dask raise."""
 import ctypes
 import re
-from concurrent.futures.process import BrokenProcessPool
 
 from . import _exceptions
 from .. import _abi
@@ -20,7 +19,6 @@ EXCEPTIONS = {
     _abi.DK_ENOTSUP: NotImplementedError,
     _abi.DK_ECANCELED: KeyboardInterrupt,
     _abi.DK_ETASK: RuntimeError,
-    _abi.DK_ECRASH: BrokenProcessPool,
     _abi.DK_ECYCLE: RuntimeError,
     _abi.DK_EOVERFLOW: OverflowError,
     _abi.DK_EALIGN: ValueError,
@@ -31,6 +29,14 @@ LARGE_TASK_ADVICE = (
     "a pandas input, a partition or the rows of one key are too large for a worker. Give from_pandas() more partitions, pass "
     "broadcast=False to merge(), raise --memory-limit, or see \"What one task must hold\" on the manual's page "
     "\"Memory and spilling\"")
+
+
+def _crash(message):
+    try:
+        from concurrent.futures.process import BrokenProcessPool  # multiprocessing takes a while
+    except RuntimeError:  # an ending interpreter refuses that import, so no handler can name the class either
+        return RuntimeError(message)
+    return BrokenProcessPool(message)
 
 
 def _made(status, message):
@@ -44,6 +50,8 @@ def _made(status, message):
     if status in (_abi.DK_EPARSE, _abi.DK_ECOLUMN):
         from .._support import _file_errors  # pandas takes a while
         return (_file_errors.damaged if status == _abi.DK_EPARSE else _file_errors.missing)(message)
+    if status == _abi.DK_ECRASH:
+        return _crash(message)
     kind = EXCEPTIONS[status]
     return os_error(message) if kind is OSError else kind(message)
 

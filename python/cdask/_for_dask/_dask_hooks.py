@@ -19,8 +19,6 @@ from .._support._after_import import after_import, if_dask_is_supported
 from .._support._clients import is_dask_client
 from .._support._requirements import release_of
 from . import _dask_settings
-from ._dask_rechunk import plan_rechunk
-from ._dask_zarr import store
 
 
 def kind_of(get: Any) -> str | None:
@@ -139,6 +137,8 @@ def patch_dask() -> None:
 
 
 def patch_arrays() -> None:
+    from ._dask_rechunk import plan_rechunk
+    from ._dask_zarr import store
     _patches.wrap(_patches.RECHUNK_PLAN, plan_rechunk)
     _patches.wrap(_patches.STORE, store)
 

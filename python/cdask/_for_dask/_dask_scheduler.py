@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import itertools
-import sys
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -28,7 +27,7 @@ def get_by_default(graph: Any, keys: Any, options: dict[str, Any]) -> Any:
         return _from_dask.get(graph, keys, **{**options, "scheduler": "sync"})
     if (client := _compute.Options().dask_client) is not None:
         return client.get(graph, keys, **options)
-    if has_dask_callbacks() and _compute.chosen_scheduler() is None and not _compute.has_default_client():
+    if _clients.has_dask_callbacks() and _compute.chosen_scheduler() is None and not _compute.has_default_client():
         return dask.threaded.get(graph, keys, **options)
     return _from_dask.get(graph, keys, **for_bags(options, [is_bag(graph)]))
 
@@ -59,11 +58,6 @@ def persist_by_default(collections: Sequence[Any], options: dict[str, Any]) -> l
         clients = (client_of_inputs(one) for one in collections if not is_collection(one))
         passed["scheduler"] = next(filter(None, clients), "sync")
     return list(_collections.persist(*collections, traverse=False, **passed))
-
-
-def has_dask_callbacks() -> bool:
-    """Dask's progress bars and profilers observe its own schedulers only."""
-    return bool(getattr(getattr(sys.modules.get("dask.callbacks"), "Callback", None), "active", None))
 
 
 def connected_twin() -> Any:

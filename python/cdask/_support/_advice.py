@@ -1,12 +1,12 @@
 """The library's advice in Python's words: C programs and the command line read the same messages."""
 import re
 
-_OPTION = re.compile(r"\b([Ss])et (sep|infer_all|dayfirst|skipinitialspace|overwrite|append|ignore_divisions) to "
-                     r"(true|false|'.*?'(?=[\s.,;:]|$))")
-_WORDS = re.compile(r"\b([Ss])et ((?:na|true|false)_values) to (?=')")
-_CLOSING = re.compile(r"'(?=[\s.,;:]|$)")
-_COLUMN = re.compile(r"\bcolumn '(.*?)'(?=: | failed | is read )", re.DOTALL)
-_REFUSED = re.compile(r"^(column .*: dtype '.*' does not support operation '\w+')$")
+_OPTION = (r"\b([Ss])et (sep|infer_all|dayfirst|skipinitialspace|overwrite|append|ignore_divisions) to "
+           r"(true|false|'.*?'(?=[\s.,;:]|$))")
+_WORDS = r"\b([Ss])et ((?:na|true|false)_values) to (?=')"
+_CLOSING = r"'(?=[\s.,;:]|$)"
+_COLUMN = r"(?s)\bcolumn '(.*?)'(?=: | failed | is read )"
+_REFUSED = r"^(column .*: dtype '.*' does not support operation '\w+')$"
 _PHRASES = {
     "save its data to a file first":
         "save its data to a file first, or give it to read_csv() as open(path, 'rb'), which is read into memory",
@@ -50,9 +50,9 @@ def _with_words(message: str) -> str:
     """``message`` with the cells that it advises as words in lists. The library quotes cells as they are, with their own
     quotes: where one ends is seen by its standing in the message before."""
     done = ""
-    while found := _WORDS.search(message):
+    while found := re.search(_WORDS, message):
         done, rest = done + message[:found.start()], message[found.end():]
-        ends = [closing.end() for closing in _CLOSING.finditer(rest, 1)]
+        ends = [closing.end() for closing in re.compile(_CLOSING).finditer(rest, 1)]
         if not ends:  # the message was cut
             return done + message[found.start():]
         end = max((end for end in ends if rest[:end] in done), default=ends[0])
@@ -62,7 +62,7 @@ def _with_words(message: str) -> str:
 
 def _with_column(message: str) -> str:
     """``message`` with the name of the column that it is about as a literal, where it stands in code."""
-    found = _COLUMN.search(message)
+    found = re.search(_COLUMN, message)
     if not found:
         return message
     for code in ("dtype={{{}:", "df[{}]"):
@@ -88,5 +88,5 @@ def in_python(message: str) -> str:
     """``message`` with options and operations as somebody writes them who calls the library from Python."""
     for phrase, ours in _PHRASES.items():
         message = message.replace(phrase, ours)
-    message = _REFUSED.sub(_with_other_columns, message)
-    return _OPTION.sub(_passed, _with_words(_with_column(message)))
+    message = re.sub(_REFUSED, _with_other_columns, message)
+    return re.sub(_OPTION, _passed, _with_words(_with_column(message)))

@@ -69,3 +69,8 @@ def only_dask_cluster() -> Any:
     clients = {one.scheduler.address: one for one in dask_clients()
                if not hasattr(type(one), "cdask_client") and one.status == "running" and not one.asynchronous}
     return clients.popitem()[1] if len(clients) == 1 else None
+
+
+def has_dask_callbacks() -> bool:
+    """Dask's progress bars and profilers observe its own schedulers only."""
+    return bool(getattr(getattr(sys.modules.get("dask.callbacks"), "Callback", None), "active", None))

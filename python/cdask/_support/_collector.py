@@ -22,3 +22,18 @@ def collector_paused() -> Iterator[None]:
     finally:
         if was_enabled:
             gc.enable()
+
+
+@contextlib.contextmanager
+def lasting_objects() -> Iterator[None]:
+    """For imports. What they make goes straight to the oldest generation, where it would arrive after two collections in vain."""
+    may_promote = gc.isenabled() and not gc.get_freeze_count()  # what the program has frozen must stay so
+    if may_promote:
+        gc.collect(1)  # the program's young garbage would be promoted too
+    with collector_paused():
+        yield
+        if may_promote:
+            try:
+                gc.freeze()
+            finally:
+                gc.unfreeze()

@@ -8,7 +8,7 @@ if TYPE_CHECKING:
     import pandas as pd
 
 SHOWN = 5  # labels of partitions
-FORBIDDEN = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")  # in HTML and XML
+FORBIDDEN = "[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]"  # in HTML and XML
 
 
 class Text(str):
@@ -25,7 +25,7 @@ class Text(str):
 
 def well_formed(markup: str) -> str:
     """`markup` with U+FFFD for control characters, and for the surrogates that stand for invalid UTF-8."""
-    return FORBIDDEN.sub("\ufffd", markup)
+    return re.sub(FORBIDDEN, "\ufffd", markup)
 
 
 def escaped(text: str) -> str:

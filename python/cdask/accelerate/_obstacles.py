@@ -8,7 +8,6 @@ import pandas as pd
 from dask._expr import _ExprSequence
 from dask.utils import key_split
 
-from ..dataframe import from_delayed
 from ..dataframe._calls._same_rows import have_other_rows
 from ..delayed import delayed
 from ._declined import Declined
@@ -29,6 +28,7 @@ def unknown_rows() -> None:
 def stand_in(meta: Any) -> Native:
     rows = meta if isinstance(meta, (pd.DataFrame, pd.Series)) else pd.Series([meta])
     check_source(rows)
+    from ..dataframe import from_delayed
     lazy = from_delayed([delayed(unknown_rows)()], meta=rows.iloc[:0])
     return Native(lazy if rows is meta else lazy.max(), single(lazy), meta=meta)
 

@@ -13,8 +13,7 @@ import dask.threaded
 
 from .. import _abi, local
 from .._for_dask import _dask_settings
-from .._for_dask._dask_scheduler import has_dask_callbacks
-from .._support._clients import is_dask_client
+from .._support._clients import has_dask_callbacks, is_dask_client
 from ._declined import need
 from ._report import OF_ARRAYS, need_at_all
 from ._versions import check_version

@@ -10,8 +10,8 @@ from .._support import _unpatched  # noqa: F401 - copies modules before the prog
 from .._computing._collections import compute
 from ..delayed import delayed
 
-with _collector.collector_paused():
-    from . import _dates, _for_dask, _hvplot, _recording, extensions  # noqa: F401 - _dates registers its classes
+with _collector.lasting_objects():
+    from . import _dates, _for_dask, _hvplot, _recording  # noqa: F401 - _dates registers its classes
     from ._aggregation import Aggregation
     from ._dataframe import DataFrame
     from ._formats._tables import _delta_time_travel
@@ -21,7 +21,7 @@ with _collector.collector_paused():
     from ._series import Series
 
 if _typing.TYPE_CHECKING:
-    from . import demo, io, utils  # noqa: F401
+    from . import demo, extensions, io, utils  # noqa: F401
     from ._calls._from_memory import from_arrow, from_dict, from_pandas, map_partitions, repartition
     from ._formats._arrow_files import read_feather
     from ._formats._csv import read_csv, read_table
@@ -53,7 +53,7 @@ if _typing.TYPE_CHECKING:
     from .utils import assert_eq
 
 # The same names, which a running program imports at their first use.
-_SUBMODULES = "demo", "io", "utils"
+_SUBMODULES = "demo", "extensions", "io", "utils"
 _FUNCTIONS = {name: module for module, names in {
     "_calls._from_memory": "from_arrow from_dict from_pandas map_partitions repartition",
     "_formats._arrow_files": "read_feather",
