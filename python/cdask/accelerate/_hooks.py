@@ -11,7 +11,7 @@ from typing import Any
 
 from .._support import _forked, _patches
 from .._support._after_import import after_import, if_dask_is_supported
-from .._support._collector import collector_paused
+from .._support._collector import lasting_objects
 from ._declined import need, reason_of
 from ._pausing import is_paused, paused
 from ._report import Entry, Report, need_at_all, say
@@ -38,7 +38,7 @@ def plan_of(entry: Entry, collections: Sequence[Any], options: dict[str, Any]) -
         need(all(map(is_frame, collections)), "not all of the collections are dataframes")
         need(all(type(one).__module__.startswith("dask.") for one in collections), "it is another library's subclass")
         try:
-            with contextlib.nullcontext() if f"{__package__}._plan" in sys.modules else collector_paused():
+            with contextlib.nullcontext() if f"{__package__}._plan" in sys.modules else lasting_objects():
                 from ._plan import Plan
         except ImportError as problem:  # a newer Dask may have moved a private name
             need_at_all(False, f"{problem}; upgrade cdask", "acceleration of dataframes")

@@ -18,8 +18,8 @@ from .._support import _absent
 from .._support._pandas_versions import IS_PANDAS_2
 from ..delayed import Delayed, delayed
 from . import _corr_cov
+from ._calls import _from_memory
 from ._calls._arguments import refuse
-from ._calls._from_memory import from_dict
 from ._calls._native import size_of
 from ._calls._same_rows import side_by_side, with_column_labels
 from ._dataframe_and_series import Rows
@@ -28,11 +28,11 @@ from ._expression._kinds import FrameBase, constructs, new_scalar
 from ._formats import _orc, _parquet_writing
 from ._formats._file_systems import with_storage
 from ._formats._tables import _methods
+from ._functions import _gather, _meta
 from ._functions._dispatch import arithmetic_on_partitions, on_partitions
-from ._functions._gather import gathered, with_all_rows
-from ._functions._meta import example, example_index
 from ._operations import (
     _apply,
+    _arrow_stream,
     _assignment,
     _categorical,
     _combine,
@@ -44,29 +44,26 @@ from ._operations import (
     _joins,
     _map,
     _melt,
+    _memory_usage,
     _missing,
     _nlargest_argmax,
+    _pivot,
     _plot,
+    _quantile_describe,
     _query_eval,
     _reductions,
     _reindexing,
     _renaming,
+    _scalar_results,
     _select_dtypes,
     _set_index,
 )
-from ._operations._arrow_stream import pandas_batches
 from ._operations._at_iat import transposed
 from ._operations._by_pandas import NOT_GIVEN, row_by_row, unless
 from ._operations._dask_collections import array_of as dask_array_of
 from ._operations._dask_collections import package, records_of
 from ._operations._iloc import Choice
 from ._operations._lazy_array import Array, array_of
-from ._operations._memory_usage import bytes_per_column
-from ._operations._pivot import pivot, pivot_table
-from ._operations._quantile_describe import parts_of, quantile_row, quantiles
-from ._operations._reductions import along, is_of_rows, numbers_of, of_rows
-from ._operations._renaming import Affixed
-from ._operations._scalar_results import reduced
 from ._series import Series
 from ._support._earlier_calls import OF_REDUCTION, OF_SPREAD, also_as
 from ._support._in_place import in_place
@@ -162,7 +159,7 @@ class DataFrame(FrameBase, Rows):
         Row
             It computes to a pandas.Series.
         """
-        return bytes_per_column(self, index, deep).sum()
+        return _memory_usage.bytes_per_column(self, index, deep).sum()
 
     def __getattr__(self, name: Any) -> Series:
         if name in (own := ATTRIBUTES.get(id(self), (None, ()))[1]):
@@ -452,7 +449,7 @@ class DataFrame(FrameBase, Rows):
         -------
         iterator
         """
-        return (row for part in pandas_batches(self) for row in part.iterrows())
+        return (row for part in _arrow_stream.pandas_batches(self) for row in part.iterrows())
 
     def itertuples(self, index: bool = True, name: str = "Pandas") -> Iterator[Any]:
         """Iterates over the rows as named tuples. Partitions are computed a few at a time, as needed.
@@ -468,7 +465,7 @@ class DataFrame(FrameBase, Rows):
         -------
         iterator
         """
-        return (row for part in pandas_batches(self) for row in part.itertuples(index, name))
+        return (row for part in _arrow_stream.pandas_batches(self) for row in part.itertuples(index, name))
 
     # ---- Binary operators ----
 
@@ -847,9 +844,9 @@ class DataFrame(FrameBase, Rows):
         -------
         Row, or Series with ``axis=1``
         """
-        if is_of_rows(self, axis):
-            return of_rows("median", self, numeric_only=numeric_only)
-        return reduced(along(self, axis, numeric_only), "median")
+        if _reductions.is_of_rows(self, axis):
+            return _reductions.of_rows("median", self, numeric_only=numeric_only)
+        return _scalar_results.reduced(_reductions.along(self, axis, numeric_only), "median")
 
     def median_approximate(self, axis: Any = 0, method: str = "default", numeric_only: bool = False) -> Row | Series:
         """The same as :meth:`median`. The result is exact.
@@ -888,11 +885,13 @@ class DataFrame(FrameBase, Rows):
         Row; DataFrame indexed by `q` if `q` is a list; Series with ``axis=1``
         """
         _corr_cov.check_method(method)
-        if is_of_rows(self, axis):
-            return of_rows("quantile", self, q=q, numeric_only=numeric_only)
-        rows = numbers_of(self, numeric_only)
-        parts = parts_of(q)
-        return quantile_row(rows, parts[0])._named(parts[0]) if np.ndim(q) == 0 else quantiles(rows, parts)
+        if _reductions.is_of_rows(self, axis):
+            return _reductions.of_rows("quantile", self, q=q, numeric_only=numeric_only)
+        rows = _reductions.numbers_of(self, numeric_only)
+        parts = _quantile_describe.parts_of(q)
+        if np.ndim(q) == 0:
+            return _quantile_describe.quantile_row(rows, parts[0])._named(parts[0])
+        return _quantile_describe.quantiles(rows, parts)
 
     def mode(self, dropna: bool = True, split_every: Any = False, numeric_only: bool = False) -> DataFrame:
         """Returns the most frequent values of each column, in ascending order.
@@ -913,7 +912,8 @@ class DataFrame(FrameBase, Rows):
         DataFrame
             Columns with fewer modes than others are padded with missing values.
         """
-        return with_all_rows(_corr_cov.modes_of, gathered("mode", numbers_of(self, numeric_only)), dropna)
+        rows = _gather.gathered("mode", _reductions.numbers_of(self, numeric_only))
+        return _gather.with_all_rows(_corr_cov.modes_of, rows, dropna)
 
     @also_as(OF_SPREAD)
     def std(self, axis: Any = 0, skipna: bool = True, ddof: int = 1, numeric_only: bool = False, split_every: Any = False,
@@ -1274,11 +1274,12 @@ class DataFrame(FrameBase, Rows):
         DataFrame
             A square matrix, labelled with the column names on both axes.
         """
-        rows = numbers_of(self, numeric_only)
+        rows = _reductions.numbers_of(self, numeric_only)
         _corr_cov.check_numbers("corr", rows, "numeric_only=True leaves others out")
         if method != "pearson":
             axis = rows.columns.name
-            made = with_all_rows(_corr_cov.rank_correlations, gathered("corr", rows), method, min_periods or 1, axis)
+            made = _gather.with_all_rows(_corr_cov.rank_correlations, _gather.gathered("corr", rows), method,
+                                         min_periods or 1, axis)
             return _axes.with_axis_of(made, rows)
         return _corr_cov.related(rows, True, min_periods)
 
@@ -1326,7 +1327,7 @@ class DataFrame(FrameBase, Rows):
         DataFrame
             A square matrix, labelled with the column names on both axes.
         """
-        rows = numbers_of(self, numeric_only)
+        rows = _reductions.numbers_of(self, numeric_only)
         _corr_cov.check_numbers("cov", rows, "numeric_only=True leaves others out")
         return _corr_cov.related(rows, False, min_periods)
 
@@ -1352,8 +1353,8 @@ class DataFrame(FrameBase, Rows):
         DataFrame
         """
         rows = self.select_dtypes(["number", "bool"]) if numeric_only else self
-        if is_of_rows(rows, axis):
-            return of_rows("rank", rows, method=method, ascending=ascending, pct=pct, na_option=na_option)
+        if _reductions.is_of_rows(rows, axis):
+            return _reductions.of_rows("rank", rows, method=method, ascending=ascending, pct=pct, na_option=na_option)
         names = rows._names()
         ranks = [rows[name].rank(method, ascending, pct, na_option=na_option) for name in names]
         return _axes.with_axis_of(side_by_side(ranks, names), rows)
@@ -1555,7 +1556,7 @@ class DataFrame(FrameBase, Rows):
         -------
         DataFrame
         """
-        return self.rename(Affixed(prefix, ""), 1 if axis is None else axis)
+        return self.rename(_renaming.Affixed(prefix, ""), 1 if axis is None else axis)
 
     def add_suffix(self, suffix: str, axis: Any = None) -> DataFrame:
         """Adds a suffix to the column names.
@@ -1572,7 +1573,7 @@ class DataFrame(FrameBase, Rows):
         -------
         DataFrame
         """
-        return self.rename(Affixed("", suffix), 1 if axis is None else axis)
+        return self.rename(_renaming.Affixed("", suffix), 1 if axis is None else axis)
 
     @in_place
     def drop(self, labels: Any = None, axis: Any = 0, columns: Any = None, errors: str = "raise", index: Any = None, *,
@@ -1810,7 +1811,7 @@ class DataFrame(FrameBase, Rows):
         -------
         DataFrame
         """
-        return pivot(self, columns=columns, index=index, values=values)  # type: ignore[arg-type]
+        return _pivot.pivot(self, columns=columns, index=index, values=values)  # type: ignore[arg-type]
 
     def pivot_table(self, index: Any = None, columns: Any = None, values: Any = None, aggfunc: Any = "mean",
                     fill_value: Any = None, *, observed: bool = not IS_PANDAS_2, **options: Any) -> DataFrame:
@@ -1825,7 +1826,8 @@ class DataFrame(FrameBase, Rows):
         -------
         DataFrame
         """
-        return pivot_table(self, index, columns, values, aggfunc, fill_value, observed=observed, **options)  # type: ignore[arg-type]
+        return _pivot.pivot_table(self, index, columns, values, aggfunc, fill_value,  # type: ignore[arg-type]
+                                  observed=observed, **options)
 
     def melt(self, id_vars: Any = None, value_vars: Any = None, var_name: str | None = None, value_name: str = "value",
              col_level: Any = None) -> DataFrame:
@@ -2078,7 +2080,7 @@ class DataFrame(FrameBase, Rows):
         -------
         DataFrame
         """
-        return from_dict(data, npartitions, orient, dtype, columns)
+        return _from_memory.from_dict(data, npartitions, orient, dtype, columns)
 
     @with_storage
     def to_parquet(self, path: Any, compression: str | None = "snappy", write_index: bool = True, append: bool = False,
@@ -2396,10 +2398,10 @@ class DataFrame(FrameBase, Rows):
         return DataFrame(frame)
 
     def _example(self) -> Any:
-        index, types, known = example_index(self._frame), self._types(), {}
+        index, types, known = _meta.example_index(self._frame), self._types(), {}
         for dtype in types:  # of those that many columns have, values are made once
             if id(dtype) not in known and not _carried.is_objects(dtype):
-                known[id(dtype)] = example(dtype).array
+                known[id(dtype)] = _meta.example(dtype).array
         columns = [known[id(dtype)] if id(dtype) in known else self[name]._example().set_axis(index)
                    for name, dtype in zip(self._names(), types)]
         return pd.DataFrame(dict(enumerate(columns)), index).set_axis(self.columns, axis=1)

@@ -18,18 +18,18 @@ from .._support._absent import missing
 from .._support._pandas_versions import is_str
 from ..delayed import delayed
 from ._calls._arguments import operand
-from ._calls._from_memory import from_pandas
+from ._calls import _from_memory
 from ._calls._native import made_of
 from ._calls._same_rows import columns_of
 from ._expression._collections import Collection
 from ._expression._kinds import RowBase, ScalarBase, constructs
-from ._functions._meta import example
+from ._functions import _meta
 from ._functions._methods import Method
-from ._operations._concat import concat
+from ._operations import _concat
 from ._operations._foreign import Foreign
 from ._operations._operators import Operators, with_common_dtype
 from ._operations._row_arguments import summary_as_rows
-from ._operations._scalar_results import reduced, rows_of
+from ._operations import _scalar_results
 from ._support._in_place import become
 from ._support._mixed import OF_PARTITIONS, OUTPUTS, as_table, attribute_of, refuse_in_place, without_meta
 from typing import TYPE_CHECKING
@@ -90,7 +90,7 @@ class Scalar(ScalarBase, Foreign, Operators):
         return self._finish(first_value(thing))
 
     def _example(self):
-        return example(self.dtype).iloc[0]
+        return _meta.example(self.dtype).iloc[0]
 
     @property
     def dtype(self):
@@ -163,7 +163,7 @@ class Scalar(ScalarBase, Foreign, Operators):
         -------
         Series
         """
-        row = from_pandas(pd.Series([0], index=[index])).to_frame("0").assign(value=self)
+        row = _from_memory.from_pandas(pd.Series([0], index=[index])).to_frame("0").assign(value=self)
         return row["value"].rename(None)
 
     def __getitem__(self, key):
@@ -262,7 +262,8 @@ class Row(RowBase, Foreign, Operators):
         return convert if self.name is None else functools.partial(named_row, convert, self.name)
 
     def _example(self):
-        return pd.Series({name: example(dtype).iloc[0] for name, dtype in zip(self._names(), self._types())}, name=self.name)
+        return pd.Series({name: _meta.example(dtype).iloc[0] for name, dtype in zip(self._names(), self._types())},
+                         name=self.name)
 
     @property
     def index(self):
@@ -271,9 +272,9 @@ class Row(RowBase, Foreign, Operators):
 
     @index.setter
     def index(self, labels: Any) -> None:
-        rows = rows_of(self)
+        rows = _scalar_results.rows_of(self)
         rows.columns = labels.compute() if hasattr(type(labels), "compute") else labels
-        self._handle = reduced(rows, "first")._handle
+        self._handle = _scalar_results.reduced(rows, "first")._handle
 
     @property
     def ndim(self) -> int:
@@ -292,7 +293,7 @@ class Row(RowBase, Foreign, Operators):
     @property
     def dtype(self) -> Any:
         """The type of the Series, which the entries have in common. Integers are computed to floats if one is missing."""
-        return first_row(rows_of(self)._meta_nonempty).dtype
+        return first_row(_scalar_results.rows_of(self)._meta_nonempty).dtype
 
     dtypes = dtype
 
@@ -351,8 +352,8 @@ class Row(RowBase, Foreign, Operators):
         Delayed
         """
         found = as_table(delayed(operator.getitem)(self, item))
-        rows = _axes.with_axis_of(rows_of(with_common_dtype(self)), self)
-        self._handle = reduced(rows.drop(columns=[item]), "first")._handle
+        rows = _axes.with_axis_of(_scalar_results.rows_of(with_common_dtype(self)), self)
+        self._handle = _scalar_results.reduced(rows.drop(columns=[item]), "first")._handle
         return found
 
     def reset_index(self, *args, **kwargs) -> Any:
@@ -374,7 +375,8 @@ class Row(RowBase, Foreign, Operators):
         types = {_logical.name_of(dtype) for dtype in self._types()}
         if args or kwargs != {"drop": True} or len(types) != 1 or not _logical.is_decimal(self._types()[0]):
             return self.__getattr__("reset_index")(*args, **kwargs)
-        return concat(columns_of(rows_of(self)), ignore_index=True).repartition(npartitions=1).rename(None)
+        columns = columns_of(_scalar_results.rows_of(self))
+        return _concat.concat(columns, ignore_index=True).repartition(npartitions=1).rename(None)
 
     def round(self, decimals=0) -> Self:
         """Rounds to a number of decimal places.

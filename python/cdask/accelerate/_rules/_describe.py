@@ -11,7 +11,7 @@ import pandas as pd
 
 from ..._support._pandas_versions import IS_PANDAS_2
 from ...dataframe._calls._same_rows import beside
-from ...dataframe._functions._rowwise import rowwise
+from ...dataframe._functions import _rowwise
 from .._declined import need
 from .._translator import Native, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES
@@ -60,8 +60,9 @@ def described(translator: Translator, nodes: Sequence[Any], meta: Any) -> Native
     columns = beside([translator.beside(inputs[0], one.frame) for one in nodes]).astype("float64")
     check_variance(translator, columns)
     found = summaries(columns, inputs[0].bounds, functools.partial(percentiles_of_columns, percents), "float64")
-    lazy = rowwise(Description(percents), found.repartition(npartitions=1), *(getattr(columns, name)() for name in STATISTICS),
-                   meta=pd.DataFrame({**dict.fromkeys(columns.columns, 0.0), "label": ["count"]}))
+    lazy = _rowwise.rowwise(Description(percents), found.repartition(npartitions=1),
+                            *(getattr(columns, name)() for name in STATISTICS),
+                            meta=pd.DataFrame({**dict.fromkeys(columns.columns, 0.0), "label": ["count"]}))
     lazy = lazy.set_index("label", sort=False).rename_axis([None])
     if meta.ndim == 2:
         lazy.columns = meta.columns

@@ -12,7 +12,7 @@ from dask.dataframe.dask_expr._repartition import RepartitionToFewer
 from ... import _abi
 from ... import dataframe as dd
 from ...dataframe._calls._same_rows import beside, columns_of
-from ...dataframe._functions._rowwise import rowwise
+from ...dataframe._functions import _rowwise
 from ...dataframe._groups._group_labels import named_like
 from .._declined import Declined, need
 from .._translator import Native
@@ -61,7 +61,7 @@ def summaries(column: Any, bounds: tuple[int, ...] | None, function: Callable[[p
     if bounds != tuple(range(column.npartitions + 1)):
         parts = [column.partitions[start:end] for start, end in itertools.pairwise(bounds)] if len(bounds) > 2 else [column]
         column = dd.concat([part.repartition(npartitions=1) for part in parts])
-    return rowwise(Summary(function, dtype), column, meta=pd.Series(dtype=dtype))
+    return _rowwise.rowwise(Summary(function, dtype), column, meta=pd.Series(dtype=dtype))
 
 
 def is_empty(part: pd.Series) -> bool:

@@ -13,7 +13,7 @@ from dask.dataframe.dask_expr._shuffle import AssignPartitioningIndex, BaseSetIn
 
 from ... import dataframe as dd
 from ...dataframe._calls._same_rows import beside, columns_of
-from ...dataframe._functions._rowwise import rowwise
+from ...dataframe._functions import _rowwise
 from ...dataframe._groups._group_labels import named_like
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, index_dtypes, kind_of
@@ -146,7 +146,7 @@ def in_dasks_order(translator: Translator, node: Any, lazy: Any, keys: Callable[
     if (count := shuffle.npartitions_out) == 1:
         return Native(lazy, single(lazy), **facts)
     dtypes = announced_dtypes(shuffle)
-    numbers = rowwise(functools.partial(hashed, count=count, announced=dtypes), beside(keys()[:len(dtypes)]),
+    numbers = _rowwise.rowwise(functools.partial(hashed, count=count, announced=dtypes), beside(keys()[:len(dtypes)]),
                       meta=pd.Series(dtype="int64"))
     rows = beside([numbers, lazy])
     # A sort has fewer tasks, but only a shuffle gives the partitions.

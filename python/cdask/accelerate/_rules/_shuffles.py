@@ -11,7 +11,7 @@ from dask.dataframe.shuffle import set_partitions_pre
 from dask.utils import M
 
 from ...dataframe._calls._same_rows import beside
-from ...dataframe._functions._rowwise import rowwise
+from ...dataframe._functions import _rowwise
 from .._declined import need
 from .._dtypes import dtypes_of, finished
 from .._translator import Index, Native, Order, Translator, class_of, rule
@@ -39,7 +39,7 @@ def hashed_like(keys: pd.DataFrame, like: pd.DataFrame, count: int, announced: l
 def hash_numbers(rows: Native, labels: list[Any], count: int, announced: Any) -> Any:
     check_keys(rows, labels, KEYS)
     function = functools.partial(hashed_like, like=rows.meta[labels], count=count, announced=dtypes_of(announced[labels]))
-    return rowwise(function, beside([rows.lazy[labels]]), meta=pd.Series(dtype="int64"))
+    return _rowwise.rowwise(function, beside([rows.lazy[labels]]), meta=pd.Series(dtype="int64"))
 
 
 @rule("_shuffle", "AssignPartitioningIndex")
@@ -59,7 +59,7 @@ def range_numbers(translator: Translator, node: Any) -> Native:
     keys = partitioned(translator, node.frame)
     need(keys.kinds <= set(KEYS), OTHER_DTYPES)
     function = functools.partial(ranged, like=keys.meta, options=[node.new_divisions, node.ascending, node.na_position])
-    return keys.with_columns(rowwise(function, keys.lazy, meta=pd.Series(dtype="int64")),
+    return keys.with_columns(_rowwise.rowwise(function, keys.lazy, meta=pd.Series(dtype="int64")),
                              meta=pd.Series(index=keys.meta.index, dtype="int64"))
 
 

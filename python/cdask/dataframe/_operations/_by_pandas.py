@@ -17,13 +17,9 @@ from ..._computing._replay import PLAIN
 from ..._support._pandas_versions import IS_PANDAS_2
 from .._calls._arguments import NO_ROWS
 from .._calls._native import call
+from .._functions import _lookups, _meta, _rowwise
 from .._functions._dispatch import attempt, dispatch
-from .._functions._lookups import (
-    Lookup,
-)
-from .._functions._meta import as_described
 from .._functions._methods import Method
-from .._functions._rowwise import rowwise
 from .._support._mixed import DelayedTable, summary_value
 
 NOT_GIVEN: Any = pd.api.extensions.no_default
@@ -53,11 +49,11 @@ def by_pandas(method: Any, rows: Any, args: tuple, options: dict[str, Any], meta
     method.adds_gaps = adds_gaps
     if meta is not None:
         method.runs_user_code = True
-    return rowwise(method, rows, *args, meta=inferred if meta is None else described(rows, meta), **options)
+    return _rowwise.rowwise(method, rows, *args, meta=inferred if meta is None else described(rows, meta), **options)
 
 
 def described(rows: Any, meta: Any) -> Any:
-    return as_described(meta, rows.name if rows.ndim == 1 else None)
+    return _meta.as_described(meta, rows.name if rows.ndim == 1 else None)
 
 
 def copied_arguments(args: tuple, options: dict[str, Any]) -> tuple[tuple, dict[str, Any]]:
@@ -125,7 +121,7 @@ class AligningMethod(Method):
     def __call__(self, thing: Any, /, *args: Any, **kwargs: Any) -> Any:
 
         def chosen(given: Any) -> Any:
-            if isinstance(given, Lookup):
+            if isinstance(given, _lookups.Lookup):
                 return given.aligned(thing.index)
             if not isinstance(given, PartitionOrAll):
                 return given

@@ -15,12 +15,12 @@ import pandas as pd
 from ..._on_dask._dask_protocol import DaskCollection
 from .._calls._arguments import NO_ROWS, operand
 from .._expression._kinds import RowBase, SeriesBase
+from .._functions import _rowwise
 from .._functions._dispatch import dispatch
 from .._functions._numbered import paired_operands
-from .._functions._rowwise import rowwise
 from .._support._in_place import become
+from . import _ufuncs
 from ._by_pandas import copied
-from ._ufuncs import native_ufunc
 
 OPERATORS = {"add": "add", "subtract": "sub", "multiply": "mul", "divide": "truediv", "floor_divide": "floordiv",
              "remainder": "mod", "power": "pow", "bitwise_and": "and", "bitwise_or": "or", "bitwise_xor": "xor",
@@ -83,7 +83,8 @@ class Foreign(DaskCollection):
         inputs = copied(inputs)
         if "out" in options or not all(fits_rows(one, inputs) for one in inputs):
             raise TypeError(f"cannot apply numpy's {function.__name__} to a lazy object and an array{NO_ROWS}")
-        return dispatch(lambda: None if options else native_ufunc(function, inputs), lambda: by_numpy(function, inputs, options))
+        return dispatch(lambda: None if options else _ufuncs.native_ufunc(function, inputs),
+                        lambda: by_numpy(function, inputs, options))
 
 
 def stored_in(target: Any, result: Any) -> Any:
@@ -101,8 +102,8 @@ def by_numpy(function: np.ufunc, inputs: tuple[Any, ...], options: dict[str, Any
     if len(lazies) == 2 and all(isinstance(one, SeriesBase) for one in lazies):
         lazies = [*paired_operands(*lazies)]
     if function.nout > 1:
-        return tuple(rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
-    return rowwise(function, *lazies, **options)
+        return tuple(_rowwise.rowwise(Output(function, i), *lazies, **options) for i in range(function.nout))
+    return _rowwise.rowwise(function, *lazies, **options)
 
 
 class Output:

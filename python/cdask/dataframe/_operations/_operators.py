@@ -20,25 +20,25 @@ from ..._binding._lifetime import Handle
 from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
-from .._calls._from_memory import from_pandas
+from .._calls import _from_memory
 from .._calls._gaps import ARROW_INTEGERS, NARROW, as_numbers, for_arithmetic, is_placeholder, places_with_gaps
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
 from .._expression._kinds import FrameBase, RowBase, RowsBase, SeriesBase, new_row
 from .._functions._dispatch import dispatch
-from .._functions._level_alignment import aligned, with_paired_columns
-from .._functions._checked_method import CheckedMethod, CheckedOperator
+from .._functions import _level_alignment
+from .._functions import _checked_method
 from .._functions._methods import Method
 from .._functions._numbered import paired_operands, placed
-from .._functions._rowwise import rowwise, rowwise_or_aligned
+from .._functions import _rowwise
 from .._support._mixed import DelayedTable, summary_value
 from .._types._arrow_backed import is_arrow_binary, is_null_constant, takes_nulls_for_na, with_missing_of, with_wide_integers
-from .._types._categories import is_ordered
-from .._types._integers import numpy_dtype
+from .._types import _categories
+from .._types import _integers
 from ._column_order import in_order_of_labels
 from ._dask_collections import is_dask_array
-from ._from_array import beside as beside_blocks
-from ._ordered_categories import compared
+from . import _from_array
+from . import _ordered_categories
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -72,7 +72,7 @@ def beside(lazy, value):
         value = value.beside(lazy)
     if is_dask_array(value):
         has_rows = hasattr(lazy, "partitions") and (value.ndim > 1 or not has_columns)
-        value = beside_blocks(lazy, value) if has_rows else value.compute()
+        value = _from_array.beside(lazy, value) if has_rows else value.compute()
         value = value.rename(lazy.name) if has_rows and not has_columns else value
     if type(lazy).__name__ in ("Series", "Index") and isinstance(value, np.ndarray) and value.ndim == 1:
         return placed(lazy, value).rename(lazy.name)
@@ -82,7 +82,7 @@ def beside(lazy, value):
         value = pd.Series(value, index=lazy._names())
     if not has_columns or not isinstance(value, pd.Series):
         return operand(value)
-    columns = from_pandas(value.to_frame().T.infer_objects().reset_index(drop=True))
+    columns = _from_memory.from_pandas(value.to_frame().T.infer_objects().reset_index(drop=True))
     is_named_alike = isinstance(lazy, RowBase) and is_named(lazy, value.name)
     return (lazy._like if is_named_alike else new_row)(_abi.dk_first(columns._frame))
 
@@ -147,7 +147,7 @@ def with_common_dtype(row: RowBase) -> RowBase:
     """The entries of a Row have the types of their columns. pandas computes with a Series, whose numbers have one dtype."""
     if len(set(row._kinds())) < 2 or any(of.kind not in "iuf" or _carried.is_carried(of) for of in row._types()):
         return row
-    return row._like(_abi.dk_astype(row._frame, kind_of(np.result_type(*set(map(numpy_dtype, row._types()))))))
+    return row._like(_abi.dk_astype(row._frame, kind_of(np.result_type(*set(map(_integers.numpy_dtype, row._types()))))))
 
 
 def result_of(a, b, frame):
@@ -193,7 +193,7 @@ def by_levels(self, other, axis=None, level=None):
         other = operand(other)
     if not isinstance(other, Operators):
         return self, other
-    return aligned(*with_paired_columns(self, other), level)
+    return _level_alignment.aligned(*_level_alignment.with_paired_columns(self, other), level)
 
 
 def widened(name: str, lazy: Any, other: Any) -> tuple[Any, Any, list[dict[int, bool]]]:
@@ -222,8 +222,8 @@ def matched(name, self, other, axis=None, fill_value=None):
     if name.removeprefix("r") in OVERFLOWING:
         self, other, places = widened(name.removeprefix("r"), self, other)
         if any(places):
-            return rowwise_or_aligned(CheckedMethod(name, places), self, other, **options)
-    return rowwise_or_aligned(Method(None, name), self, other, **options)
+            return _rowwise.rowwise_or_aligned(_checked_method.CheckedMethod(name, places), self, other, **options)
+    return _rowwise.rowwise_or_aligned(Method(None, name), self, other, **options)
 
 
 def by_calendar(operation, otherwise) -> Operator:
@@ -231,7 +231,7 @@ def by_calendar(operation, otherwise) -> Operator:
     def method(self, other):
         if not isinstance(other, pd.offsets.BaseOffset):
             return otherwise(self, other)
-        return rowwise(operation, self, other)
+        return _rowwise.rowwise(operation, self, other)
     return method
 
 
@@ -275,8 +275,8 @@ def by_pandas(operation, lazy, other, args, kwargs):
         return None
     if has_columns and operation.__name__ in OVERFLOWING:
         lazy, other, places = widened(operation.__name__, lazy, other)
-        operation = CheckedOperator(operation, places) if any(places) else operation
-    made = rowwise_or_aligned(operation, lazy, other)
+        operation = _checked_method.CheckedOperator(operation, places) if any(places) else operation
+    made = _rowwise.rowwise_or_aligned(operation, lazy, other)
     is_scalar_comparison = operation.__name__ in COMPARISONS and pd.api.types.is_scalar(other) and isinstance(lazy, SeriesBase)
     return with_missing_of(made, lazy) if is_scalar_comparison else made
 
@@ -309,7 +309,7 @@ def or_by_pandas(operation, method):
         if type(other) is Delayed or hasattr(type(other), "expr") and is_dask_collection(other) and not is_dask_array(other):
             refuse_lazy(other, "an operand")
         if isinstance(self, RowBase) and aligns_duplicates(other, self):
-            return rowwise(Mirrored(operation), other, self)
+            return _rowwise.rowwise(Mirrored(operation), other, self)
         compares_objects = is_comparison and type(other) is not str and any(map(has_mixed_categories, self._types()))
         if compares_objects or aligns_duplicates(self, other):
             if (made := by_pandas(operation, self, other, args, kwargs)) is not None:
@@ -332,7 +332,7 @@ def of_one(operation, function) -> Operator:
     def method(self):
         if isinstance(self, RowBase) and operation.__name__ != "invert":
             self = with_common_dtype(self)
-        return dispatch(lambda: self._like(function(self._frame)), lambda: rowwise(operation, self))
+        return dispatch(lambda: self._like(function(self._frame)), lambda: _rowwise.rowwise(operation, self))
     return method
 
 
@@ -398,7 +398,7 @@ def named(function, name):
         if made is not None:
             return made
         if isinstance(other, (pd.Interval, pd.Period)) and name in COMPARISONS:  # of categories
-            return compared(name, self, other)
+            return _ordered_categories.compared(name, self, other)
         if name in COMPARISONS and is_null_constant(other) and isinstance(self, RowsBase) and takes_nulls_for_na(self):
             if isinstance(self, FrameBase):
                 return compared_by_column(name, self, other)
@@ -413,9 +413,9 @@ def named(function, name):
         except TypeError:
             if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
                 return compared_by_column(name, self, other)
-            if name not in ORDERINGS or not is_ordered(self):
+            if name not in ORDERINGS or not _categories.is_ordered(self):
                 raise
-            return compared(name, self, other)
+            return _ordered_categories.compared(name, self, other)
     method.__name__ = name
     method.__doc__ = OPERATOR.format(operation=f"self {SYMBOLS[name]} other", name=name)
     return method

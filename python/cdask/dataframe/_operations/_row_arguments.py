@@ -6,7 +6,7 @@ from typing import Any
 
 from ...delayed import delayed
 from .._expression._kinds import RowBase
-from .._functions._mapped import from_delayed
+from .._functions import _mapped
 from .._support._mixed import DelayedTable, as_rows, as_table
 
 SUMMARIES = RowBase, DelayedTable
@@ -20,4 +20,4 @@ def summary_by_pandas(function: Any, summary: Any, /, *args: Any, **kwargs: Any)
 @as_rows.provide
 def summary_as_rows(thing: Any) -> Any:
     """A summary as a dataframe or series of one partition; anything else as it is. Only computing it tells its types."""
-    return from_delayed(delayed(copy.copy)(thing)) if isinstance(thing, SUMMARIES) else thing
+    return _mapped.from_delayed(delayed(copy.copy)(thing)) if isinstance(thing, SUMMARIES) else thing
