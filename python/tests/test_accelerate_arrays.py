@@ -11,6 +11,7 @@ import dask  # noqa: E402
 import dask.bag as db  # noqa: E402
 from accelerated import accelerated  # noqa: E402
 
+from cdask import accelerate  # noqa: E402
 from cdask.accelerate import _schedulers  # noqa: E402
 
 
@@ -49,6 +50,21 @@ def test_with_options_of_the_scheduler():
         assert is_fast(means.to_delayed(optimize_graph=False)[0].compute(unknown=1))
         assert is_fast(means.to_delayed()[0].compute(unknown=1))
         assert is_fast(means.compute(scheduler=dask.multiprocessing.get, num_workers=1))
+
+
+def test_a_rechunk_skips_stages_only_on_the_schedulers_that_cdask_replaces():
+    def count_stages(scheduler):
+        with dask.config.set(scheduler=scheduler):
+            layers = da.ones((2000, 30_000), chunks=(100, -1)).rechunk((-1, 1500), method="tasks").dask.layers
+        return sum(name.startswith("rechunk-merge") for name in layers)
+
+    accelerate.install()
+    try:
+        assert {count_stages(one) for one in (None, "threads", "Sync", dask.threaded.get, dask.get)} == {1}
+        others = {count_stages(one) for one in ("processes", "dask.distributed", lambda graph, keys: None)}
+    finally:
+        accelerate.uninstall()
+    assert others == {count_stages(None)} != {1}
 
 
 @pytest.mark.outside

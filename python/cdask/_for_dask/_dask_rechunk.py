@@ -10,14 +10,26 @@ import math
 import sys
 from typing import Any
 
+from .. import local
 from .._array_steps._versions import has_array_steps
 from .._support._clients import newest_default
-from ._dask_settings import default_get
+from ._dask_settings import SCHEDULERS, default_get
 
 CHUNKS_PER_THREAD = 4  # intermediate ones, at least
 CHUNKS_IN_MEMORY = 16  # of a thread's share
 PIECE_NBYTES = 500_000  # the task of a piece costs as much as copying these
 PIECES_MAX = 100_000  # the client makes their tasks alone, however large the cluster is
+
+is_accelerated = False  # set by cdask.accelerate, under which cdask's threads and sync schedulers take the place of Dask's
+
+
+def is_scheduler_own(dask: Any) -> bool:
+    """Whether cdask computes an array that is given no scheduler."""
+    chosen = dask.config.get("scheduler", None)
+    if chosen is default_get or not is_accelerated:
+        return chosen is default_get
+    get = SCHEDULERS.get(chosen.lower()) if isinstance(chosen, str) else chosen
+    return not chosen or get in (local.get_threads, local.get_sync, dask.threaded.get, dask.local.get_sync)
 
 
 def plan_rechunk(original: Any, old_chunks: Any, new_chunks: Any, itemsize: int, threshold: Any = None,
@@ -32,7 +44,7 @@ def plan_rechunk(original: Any, old_chunks: Any, new_chunks: Any, itemsize: int,
         return int(PIECE_NBYTES * count_pieces(old_chunks, plan) + nbytes * len(plan))
 
     if (client := newest_default()) is None:
-        is_own = dask.config.get("scheduler", None) is default_get and has_array_steps()
+        is_own = is_scheduler_own(dask) and has_array_steps()
         return min(stages, [new_chunks], key=cost) if is_own and count_pieces(old_chunks, [new_chunks]) <= PIECES_MAX else stages
     if not (workers := client.scheduler_info(n_workers=-1)["workers"].values()):
         return stages

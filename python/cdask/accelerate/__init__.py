@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._for_dask import _dask_rechunk
 from .._support._after_import import after_import
 from . import _hooks
 from ._report import Report
@@ -30,12 +31,14 @@ def install(*, report: bool = False, compare: bool = False) -> None:
         functions run twice, but files are written once.
     """
     _hooks.install(Report(report or compare, compare))
+    _dask_rechunk.is_accelerated = True
     after_import("dask", name_old_dask)
 
 
 def uninstall() -> None:
     """Leaves the computations that follow to Dask."""
     _hooks.uninstall()
+    _dask_rechunk.is_accelerated = False
 
 
 def load_ipython_extension(shell: Any) -> None:
