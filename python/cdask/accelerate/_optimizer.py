@@ -45,6 +45,21 @@ def schema_of(meta: Any) -> Hashable:
     return key_of_value([labels, dtypes_of(meta), axes])
 
 
+def inferred(node: Any) -> Any:
+    """The `_meta` of a node whose inputs have empty ones. Most nodes that the optimizer makes select or assign columns, for which
+    Dask takes detours: it looks labels up in an Arrow array, and copies each column of strings."""
+    if "_meta" in vars(node) or (name := class_of(node)) not in ("_expr.Projection", "_expr.Assign"):
+        return node._meta
+    frame, *others = (one._meta if isinstance(one, Expr) else one for one in node.operands)
+    if name == "_expr.Assign":
+        return made if not len(made := node.operation(frame, *others)) else node._meta
+    places = {label: i for i, label in enumerate(frame.columns.tolist())} if frame.ndim == 2 else {}
+    [labels] = others
+    if type(labels) is list and all(type(one) is str and one in places for one in labels) and len(places) == frame.shape[-1] > 0:
+        return frame.take([places[one] for one in labels], axis=1)
+    return node._meta
+
+
 class Metas:
     def __init__(self) -> None:
         self.schemas: dict[str, int] = {}  # by the name of a node
@@ -73,7 +88,7 @@ class Metas:
             return
         if (key := self.key_of(node)) is not None:
             if key not in self.known:
-                self.known[key] = node._meta, self.number_of(node._meta)
+                self.known[key] = (meta := inferred(node)), self.number_of(meta)
             meta, self.schemas[node._name] = self.known[key]
             if "_meta" not in vars(node):
                 vars(node)["_meta"] = meta.copy(deep=False)
