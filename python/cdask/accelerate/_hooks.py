@@ -66,9 +66,24 @@ def compare(results: Sequence[Any], by_dask: Callable[[], Any]) -> None:
     say(f"  compared: Dask takes {time.perf_counter() - start:.3f} s, and gives {verdicts(results, expected)}")
 
 
+def json_meta(entry: Entry, collections: Sequence[Any], options: dict[str, Any]) -> list[Any] | None:
+    """The result, if this is the computation by which read_json() finds its dtypes, and the engine can tell them."""
+    first, *others = collections
+    if (others or "dask.dataframe.io.json" not in sys.modules or not isinstance(first, sys.modules["dask.delayed"].Delayed)
+            or not str(first.key).startswith("make_meta-")):
+        return None
+    with attempt(entry, "the dtypes of read_json: "):
+        from ._json_meta import meta_of, sampled_call
+        from ._schedulers import place_of
+        if (call := sampled_call(first)) and (meta := meta_of(call, place_of(collections, options))) is not None:
+            entry.is_whole, entry.native = True, ["the dtypes of read_json"]
+            return [meta]
+    return None
+
+
 def compute_others(report: Report, original: Any, collections: Sequence[Any], options: dict[str, Any]) -> Any:
     with report.entry("compute") as entry:
-        results = run_others(entry, original, collections, options)
+        results = json_meta(entry, collections, options) or run_others(entry, original, collections, options)
     if report.compares:
         from ._compare import may_run_twice
         if all(map(may_run_twice, collections)):
