@@ -27,6 +27,12 @@ def follows_shuffle(node: Any) -> bool:
     return any(class_of(one) in SHUFFLES for one in inputs_first([node]))
 
 
+def keeps_dtypes(group: Leaves, doubts: dict[Doubt, Any]) -> bool:
+    """Whether the leaves of one reader have their `meta` even if these doubts are true. Dask casts blocks of CSV to its sample."""
+    source = file_source_of(group[0][0])
+    return class_of(source) == "io.io.FromMapProjectable" and all(key.node == source._name for key in doubts)
+
+
 def dry_run(lazy: Any) -> Any:
     """Computes every value, and keeps none."""
     return lazy.memory_usage(deep=True)
@@ -91,7 +97,8 @@ class Handover:
             groups.setdefault(getattr(file_source_of(leaf[0]), "_name", None), []).append(leaf)
         others, doubts, checked = groups.pop(None, []), self.doubts_of(leaves), dict[Doubt, Any]()
         for group in groups.values():
-            if made := guarded(group, {} if needs_exact_meta else self.doubts_of(group)):
+            own = self.doubts_of(group)
+            if made := guarded(group, {} if needs_exact_meta and not keeps_dtypes(group, own) else own):
                 self.tasks |= made.tasks
                 checked |= made.doubts
             else:
