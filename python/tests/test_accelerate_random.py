@@ -46,7 +46,8 @@ STEPS = """
     df.map_partitions(lambda part: part[1:]); df.merge(zones, on="k"); df.merge(zones, on="k", how="left")
     df.merge(zones.set_index("k"), left_on="k", right_index=True); df.sort_values("id")
     df.set_index("id", drop=False).rename_axis("key"); df.categorize(["city"]); df.assign(one=1, word="w")
-    dd.concat([df, df.assign(id=df.id + 1000)]); df.persist()"""
+    dd.concat([df, df.assign(id=df.id + 1000)]); df.persist(); df.loc[df.divisions[0]:df.divisions[-2]]
+    df.tail(30, compute=False)"""
 ENDS = """
     df.index; df.index.max(); NUMBER.describe(); df[["n", "x"]].describe(percentiles=[0.9, 0.125]); df.describe(); STRING.head(9)
     df; df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max()

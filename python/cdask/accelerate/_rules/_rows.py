@@ -2,19 +2,26 @@
 from __future__ import annotations
 
 import ast
+import datetime
 import functools
+import itertools
 from collections.abc import Callable
 from typing import Any
 
+import numpy as np
+import pandas as pd
 from dask.dataframe.dask_expr._expr import Blockwise
 
 from ... import dataframe as dd
 from ..._for_dask._dask_api import Expr
+from ...dataframe._calls._same_rows import beside, columns_of
+from ...dataframe._functions._numbered import numbers_of
+from ...dataframe._groups._group_labels import named_like
 from .._declined import need
 from .._dtypes import dtypes_of, kind_of
 from .._translator import Index, Native, Order, Translator, class_of, inputs_first, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
-from ._columns import with_index
+from ._columns import OTHER_INDEX, with_index
 from ._csv import is_short_head, short_head
 from ._describe import described, describes_dataframe
 from ._each_partition import merged_bounds
@@ -41,6 +48,48 @@ def loc_of_mask(translator: Translator, node: Any) -> Native:
     need(isinstance(node.iindexer, Expr) and translator.rows(node.iindexer, "b").ndim == 1, "its mask is no column")
     lazy = rows.lazy[translator.beside(rows, node.iindexer)]
     return rows.with_rows(lazy if node.cindexer is None else lazy.loc[:, node.cindexer])
+
+
+def label_for(index: pd.Index, label: Any) -> Any:
+    """A bound of a slice, which compares with the index exactly.   Errors: Declined, ValueError."""
+    if label is None:
+        return None
+    if isinstance(index, pd.DatetimeIndex):
+        need(isinstance(label, datetime.datetime), OTHER_DTYPES)
+        return pd.Timestamp(label).as_unit(index.unit, round_ok=False)
+    need(index.dtype == np.int64 and isinstance(label, (int, np.integer)) and not isinstance(label, bool), OTHER_DTYPES)
+    return int(label)
+
+
+def between_labels(translator: Translator, part: Any, low: Any, high: Any) -> Any:
+    """pandas searches a sorted partition. In any other it looks for the labels themselves."""
+    if low is None and high is None:
+        return part
+    index = part.index.to_series()
+    is_odd = index.isna() | (index < index.shift(1))
+    if index.dtype.kind == "i":  # of which shift() makes floats
+        is_odd |= ~index.between(-2**53, 2**53)
+    need(not translator.occurs(is_odd), "the index of a partition is not sorted")
+    return part[index <= high if low is None else index >= low if high is None else index.between(low, high)]
+
+
+@rule("_indexing", "LocSlice")
+def loc_of_slice(translator: Translator, node: Any) -> Native:
+    """As in Dask, the divisions choose the partitions, and only the first and the last of these are cut."""
+    need_order(rows := translator.rows(node.frame))
+    bounds, count = rows.bounds or (), node.frame.npartitions
+    need(translator.is_optimized and len(bounds) == count + 1 and rows.index is Index.SAME, OTHER_INDEX)
+    first, last = node.start, node.stop
+    need(first <= last, "it ends before it begins")
+    need(last - first + 1 == count or not rows.doubts, "its dtypes would depend on partitions that Dask does not read")
+    low, high = (label_for(rows.meta.index, one) for one in (node.iindexer.start, node.iindexer.stop))
+    parts = [between_labels(translator, rows.lazy.partitions[bounds[start]:bounds[end]], low if start == first else None,
+                            high if end == last + 1 else None)
+             for start, end in itertools.pairwise(sorted({first, first + 1, last, last + 1}))]
+    lazy = dd.concat(parts)
+    need(lazy.npartitions == bounds[last + 1] - bounds[first], "cdask would give other partitions")
+    return rows.with_rows(lazy if node.cindexer is None else lazy.loc[:, node.cindexer],
+                          bounds=tuple(one - bounds[first] for one in bounds[first:last + 2]))
 
 
 @rule("_expr", "Query")
@@ -153,6 +202,16 @@ def head(translator: Translator, node: Any) -> Native:
     need_order(rows := translator.rows(node.frame))
     need(rows.is_single and node.operand("npartitions") in (1, -1) and node.n > 0, "it looks at Dask's partitions")
     lazy = rows.lazy.head(node.n, npartitions=-1, compute=False)
+    return rows.with_rows(lazy, bounds=single(lazy))
+
+
+@rule("_expr", "Tail BlockwiseTail")
+def tail(translator: Translator, node: Any) -> Native:
+    """Of several partitions, Dask first selects the last. A selection by row number streams, and converts only those rows."""
+    need_order(rows := translator.rows(node.frame))
+    need(translator.is_optimized and rows.is_single and node.n > 0, "it looks at Dask's partitions")
+    last = beside([numbers_of(rows.lazy), rows.lazy]).nlargest(node.n, "0").sort_values("0")
+    lazy = named_like(rows.lazy, columns_of(last)[1:])
     return rows.with_rows(lazy, bounds=single(lazy))
 
 
