@@ -39,9 +39,9 @@ def seen(part):
 
 @pytest.mark.parametrize(("name", "form"), [
     ("numbers", "df.loc[3:50]"), ("numbers", "df.loc[16:20, ['s', 'x']]"), ("numbers", "df.loc[:31].groupby('s').x.sum()"),
-    ("numbers", "df.x.loc[15:]"), ("numbers", "df[df.id < 0].loc[3:50]"), ("numbers", "df.loc[70:90]"), ("numbers", "df.loc[20:18]"),
-    ("swapped", "df.loc[20:50]"), ("times", "df['2024-01-03':'2024-01-25']"), ("times", "df.loc['2024-01-09', 's']"),
-    ("zoned", "df.loc['2024-01-03':'2024-01-10 12:00']")])
+    ("numbers", "df.x.loc[15:]"), ("numbers", "df[df.id < 0].loc[3:50]"), ("numbers", "df.loc[70:90]"),
+    ("numbers", "df.loc[20:18]"), ("swapped", "df.loc[20:50]"), ("times", "df['2024-01-03':'2024-01-25']"),
+    ("times", "df.loc['2024-01-09', 's']"), ("zoned", "df.loc['2024-01-03':'2024-01-10 12:00']")])
 def test_a_slice_of_labels_is_native(folder, name, form):
     assert route_of(sliced(folder, name, form)) == "native"
 

@@ -51,10 +51,10 @@ def test_lines_that_leave_the_dtypes_as_they_are(tmp_path, last):
 @pytest.mark.filterwarnings("ignore")
 @pytest.mark.parametrize("last", [
     line(n="null"), line(n=None), line(n="1.5"), line(n='"a"'), line(n="9" * 19), line(x="9" * 30), line(x='"a"'), line(b="null"),
-    line(b="2"), line(s="1"), line(none='"a"'), line(more="1"), line(user='{"a": [1,]}'), line(user='{"a" 1}'), line(s=r'"\ud83d"'),
+    line(b="2"), line(none='"a"'), line(more="1"), line(user='{"a": [1,]}'), line(user='{"a" 1}'),
     line(s='"\udcff"'), line(s='"a\0"'), line(s='"a\1b"'), line(date='"2023-02-29T10:00:00+01:00"'), line(date='"soon"'),
     line(date='"2024-02-01T10:00:00+02:00"'), line(date='"2024-02-01T10:00:00.123456789+01:00"'), line(seen_at="5"),
-    line()[:-1], line()[:-1] + ",}", line() + "\0", line() + "\1", line() * 2, "[1]", "{}"])
+    line(s=r'"\ud83d"'), line()[:-1], line()[:-1] + ",}", line() + "\0", line() + "\1", line() * 2, "[1]", "{}"])
 def test_lines_that_may_change_them(tmp_path, last):
     assert not is_native(tmp_path, last)
 
@@ -64,7 +64,7 @@ def test_lines_that_may_change_them(tmp_path, last):
     (line(s='"12"'), line()), (line(x="1.0"), line()), (line(date='"today"'), line()), (line(date="null"), line()),
     (line(n="null"), line()), (line(user="[1]"), line(user="2")), (line(date='"2024-01-02"'), line(date='"2024-01-13"')),
     (line(date='"2024-01-02 01:02:03.100"'), line(date='"1900-01-13 23:59:59.999"')),
-    (line(seen_at="1" * 10), line(seen_at="1" + "9" * 9)),
+    (line(seen_at="1" * 10), line(seen_at="1" + "9" * 9)), (line(), line(s="1")),
     ('{"1": 1, "2": "' + "a" * 99 + '"}', '{"1": 1, "2": "a"}'), ("\ufeff" + line(), line())])
 def test_other_first_lines(tmp_path, first, last):
     is_native(tmp_path, last, first)

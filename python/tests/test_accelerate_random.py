@@ -46,11 +46,11 @@ STEPS = """
     df.map_partitions(lambda part: part[1:]); df.merge(zones, on="k"); df.merge(zones, on="k", how="left")
     df.merge(zones.set_index("k"), left_on="k", right_index=True); df.sort_values("id")
     df.set_index("id", drop=False).rename_axis("key"); df.categorize(["city"]); df.assign(one=1, word="w")
-    dd.concat([df, df.assign(id=df.id + 1000)]); df.persist(); df.loc[df.divisions[0]:df.divisions[-2]]
-    df.tail(30, compute=False)"""
+    dd.concat([df, df.assign(id=df.id + 1000)]); df.persist()"""
 ENDS = """
     df.index; df.index.max(); NUMBER.describe(); df[["n", "x"]].describe(percentiles=[0.9, 0.125]); df.describe(); STRING.head(9)
-    df; df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max()
+    (df if df.known_divisions else df.set_index("id")).pipe(lambda rows: rows.loc[rows.divisions[0]:rows.divisions[-2]])
+    df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max()
     MASK.sum(); MASK.any(); MASK.mean(); df.x.std(); STRING.count(); STRING.nunique(); df.t.min(); df.city.max()
     df[["n", "x"]].sum(); df.count(); df.isna().sum(); df.mean(numeric_only=True); df[["n", "y"]].std()
     df[["x", "y"]] / df[["x", "y"]].max(); df.nlargest(4, "id"); df.id.nsmallest(3)

@@ -1,7 +1,7 @@
 """The `meta` of read_json, for which Dask has pandas parse a whole file.
 
-Here pandas parses the first lines. Then the engine checks that every line is valid JSON with only such keys and values as leave the
-dtypes as they are. pandas converts a column only if all of its values allow that, so one that it has refused stays refused.
+Here pandas parses the first lines. Then the engine checks that every line is valid JSON with only such keys and values as leave
+the dtypes as they are. pandas converts a column only if all of its values allow that, so one that it has refused stays refused.
 """
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ def member(label: str, column: pd.Series, values: list[Any]) -> str:
         value = f"{NUMBER}|NaN"
     else:
         need(dtype.kind == "O", f"a column of the dtype {dtype}")
-        value = any_like(values) if dtype == object else STRING
+        value = any_like(values) if dtype == np.dtype(object) else STRING
     keys = "|".join(sorted({re.escape(json.dumps(label, ensure_ascii=is_ascii)) for is_ascii in (False, True)}))
     pattern = separated(f"(?:{keys}) *: *(?:{value}{'|null' if has_gaps else ''})", r"\}")
     return f"(?:{pattern})?" if has_gaps else pattern

@@ -28,7 +28,7 @@ def follows_shuffle(node: Any) -> bool:
 
 
 def keeps_dtypes(group: Leaves, doubts: dict[Doubt, Any]) -> bool:
-    """Whether the leaves of one reader have their `meta` even if these doubts are true. Dask casts blocks of CSV to its sample."""
+    """Whether the leaves of one reader have their `meta` even if these doubts are true. Dask casts CSV to its sample."""
     source = file_source_of(group[0][0])
     return class_of(source) == "io.io.FromMapProjectable" and all(key.node == source._name for key in doubts)
 
