@@ -49,7 +49,7 @@ STEPS = """
     dd.concat([df, df.assign(id=df.id + 1000)]); df.persist()"""
 ENDS = """
     df.index; df.index.max(); NUMBER.describe(); df[["n", "x"]].describe(percentiles=[0.9, 0.125]); df.describe(); STRING.head(9)
-    (df if df.known_divisions else df.set_index("id")).pipe(lambda rows: rows.loc[rows.divisions[0]:rows.divisions[-2]])
+    df.set_index("id").loc[20:90]
     df; NUMBER; STRING; MASK; df[["s", "n"]]; df.head(3); df.tail(2); len(df); NUMBER.sum(); NUMBER.mean(); NUMBER.max()
     MASK.sum(); MASK.any(); MASK.mean(); df.x.std(); STRING.count(); STRING.nunique(); df.t.min(); df.city.max()
     df[["n", "x"]].sum(); df.count(); df.isna().sum(); df.mean(numeric_only=True); df[["n", "y"]].std()
