@@ -106,6 +106,23 @@ def test_row_groups_are_skipped(tmp_path: Path) -> None:
     assert skipped_rows(df.nlargest(5, "key")) == NROWS - 400
 
 
+@pytest.mark.parametrize("na_position", ["first", "last"])
+@pytest.mark.parametrize("ascending", [True, False])
+def test_morsels_are_skipped_without_statistics(tmp_path: Path, ascending: bool, na_position: str) -> None:
+    """Late rows tie with the first ones, beat them, or have no key."""
+    keys = pd.array(np.arange(300_000) % 1000 + 10, "Int64")
+    keys[:40], keys[150_002], keys[200_000], keys[250_000], keys[280_002] = [1] * 20 + [5000] * 20, 1, 0, None, 5000
+    rows = pd.DataFrame({"key": keys, "word": np.tile(["news", "games"], 150_000), "back": -np.arange(300_000)})
+    rows.to_parquet(tmp_path / "rows.parquet", write_statistics=False, row_group_size=70_001)
+    df = dd.read_parquet(tmp_path / "rows.parquet", split_row_groups=False)
+    found, expected = (one[one.word.str.contains("news")].sort_values(["key", "back"], ascending=[ascending, True],
+                                                                      na_position=na_position) for one in (df, rows))
+    top = found.head(5, npartitions=-1, compute=False)
+    pd.testing.assert_frame_equal(top.compute(), expected.head(5))
+    with cdask.config.set(scheduler="sync"):
+        assert skipped_rows(top) > 200_000
+
+
 def test_tasks_share_the_bound(tmp_path: Path) -> None:
     """Each task has one row group, which its own bound cannot skip. In any order, one of the two tops skips."""
     df = rising(tmp_path / "rows.parquet", split_row_groups=True)

@@ -10,7 +10,7 @@
 #include "frame/exec/sinks.h"
 #include "frame/exec/skip.h"
 #include "frame/exec/steps.h"
-#include "frame/exec/top_bound.h"
+#include "frame/exec/top_lookahead.h"
 #include "graph/task_parallel.h"
 #include "graph/value.h"
 #include "io/remote/scope.h"
@@ -46,6 +46,7 @@ struct walk {
     struct source_condition conditions[CONDITIONS_MAX + TOP_BOUND_CONDITIONS_MAX];
     int32_t nconditions; /* of the filters, which those of the bound follow */
     struct top_bound bound;
+    struct top_lookahead lookahead;
     /* Of chunks: */
     int64_t chunk_nbytes; /* 0: it never pauses */
     int64_t nrows_run;    /* by all stages, for this chunk */
@@ -70,6 +71,7 @@ static void close_scan(struct walk *walk)
     if (!walk->morsel.scan)
         return;
     scope_enter(&walk->scope);
+    top_lookahead_deinit(&walk->lookahead);
     walk->morsel.input->source->type->close(walk->morsel.scan);
     scope_leave(&walk->scope);
     walk->morsel.scan = NULL;
@@ -292,11 +294,18 @@ static dk_status scan_morsel(struct walk *walk, dk_error *err)
         return DK_OK;
     }
     DK_TRY(skip_excluded_rows(walk, err));
-    DK_TRY(type->next(morsel->scan, rows_wanted(walk), &morsel->nrows, err));
+    int64_t nwanted = rows_wanted(walk);
+    bool is_excluded = top_lookahead_excludes(&walk->lookahead, walk->next_row, &nwanted);
+    DK_TRY(type->next(morsel->scan, nwanted, &morsel->nrows, err));
     int64_t nbytes = type->nbytes(morsel->scan);
-    task_kernel_end(walk->task, type->name, begin_ns, morsel->nrows, nbytes - walk->nbytes);
+    task_kernel_end(walk->task, type->name, begin_ns, is_excluded ? 0 : morsel->nrows,
+                    nbytes - walk->nbytes);
     walk->nbytes = nbytes;
     walk->is_at_end = !morsel->nrows;
+    if (is_excluded) {
+        skip_rows(walk, morsel->nrows);
+        return DK_OK;
+    }
     /* If the last rows were skipped, an empty morsel brings their categories to the sinks. */
     bool runs = morsel->nrows || (walk->next_row > morsel->first_row &&
                                   skip_reads_categories(walk->program, morsel->input->source));
@@ -347,6 +356,7 @@ static dk_status open_scan(struct walk *walk, dk_error *err)
     walk->nconditions = skip_conditions(program, input, walk->conditions);
     if (top_bound_init(&walk->bound, &walk->morsel) != DK_OK)
         return error_nomem(err);
+    top_lookahead_init(&walk->lookahead, &walk->morsel, &walk->bound);
     return counted_loads_omit_values(&walk->morsel, err);
 }
 

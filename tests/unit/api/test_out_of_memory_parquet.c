@@ -218,6 +218,10 @@ static dk_status taking_tops(dk_context *dk, struct trial *trial)
     dk_frame strings = dk_sort_values(read_folder(dk, coded), DK_NAMES("s"), NULL);
     (void)trial;
     DK_TRY(compute_rows(dk_limit(strings, 2, INT32_MAX), 2));
+    dk_frame rows = read_folder(dk, rising);
+    dk_frame some = dk_filter(rows, dk_ne(dk_col(rows, "n"), dk_int(dk, 5)));
+    DK_TRY(compute_checked(dk_nlargest(some, 1, DK_NAMES("n"), DK_KEEP_FIRST), check_integer,
+                           &(int64_t){RISING_NROWS - 1}));
     return compute_checked(dk_nlargest(read_folder(dk, rising), 1, DK_NAMES("n"), DK_KEEP_FIRST),
                            check_integer, &(int64_t){RISING_NROWS - 1});
 }
