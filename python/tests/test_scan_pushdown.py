@@ -207,3 +207,12 @@ def test_factoring_an_or_hides_no_error_of_an_expression(tmp_path):
     early = df.key < 100
     with pytest.raises(ValueError, match="none"):
         df[(early & (df.value.astype("int64") > 50)) | (early & (df.key == 3))].key.sum().compute()
+
+
+def test_short_strings_are_tested_before_long_ones(tmp_path):
+    data = pd.DataFrame({"long": [f"{i:0100}" for i in range(5000)], "short": [f"{i}" if i % 9 == 0 else "" for i in range(5000)]})
+    data = pd.concat([data] * 60, ignore_index=True)  # too many rows for a sample
+    data.to_parquet(tmp_path / "a.parquet", use_dictionary=False)
+    found, expected = (df[df.long.str.contains("77") & (df.short != "")] for df in (dd.read_parquet(tmp_path / "a.parquet"), data))
+    assert [re.findall(r"long|short", line) for line in checked(found) if "Filter" in line] == [["long"], ["short"]]
+    assert list(found.compute().index) == list(expected.index)

@@ -45,7 +45,7 @@ static bool add_hash(uint64_t slots[SAMPLE_SLOTS], uint64_t hash)
 /* A sample that mostly repeats itself has seen nearly all values. Otherwise it says nothing. */
 struct column_estimate estimate_view(const struct view *view)
 {
-    struct column_estimate found = {NAN, NAN, 0};
+    struct column_estimate found = {NAN, NAN, 0, NAN};
     uint64_t slots[SAMPLE_SLOTS] = {0};
     int64_t count = view->nrows < SAMPLE_ROWS ? view->nrows : SAMPLE_ROWS;
     for (int64_t i = 0; i < count; i++) {

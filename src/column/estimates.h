@@ -9,6 +9,7 @@ struct column_estimate {
     double min; /* of numbers, timestamps and durations */
     double max;
     double ndistinct;
+    double nbytes; /* that a file has for each value, uncompressed */
 };
 
 /* A number, timestamp or duration as a double; NAN of nulls and other types. */

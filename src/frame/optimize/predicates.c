@@ -1,5 +1,7 @@
 #include "frame/optimize/predicates.h"
 
+#include <math.h>
+
 #include "column/nullable.h"
 #include "frame/expr/date32.h"
 #include "frame/expr/logical.h"
@@ -315,13 +317,23 @@ struct stage {
 
 /* Strings with no more distinct values are mostly tested on their dictionary. */
 #define DICTIONARY_MAX 1000
+/* So many bytes of a string take as long to decode and test as a number. */
+#define STRING_NBYTES_PER_COST 4
+#define UNKNOWN_STRING_COST    3
+
+static double cost_of_test(struct dag *dag, const struct col *subject)
+{
+    if (type_plain(subject->type) != DK_TEXT)
+        return 1;
+    struct column_statistics known = estimate_column(dag, subject);
+    if (known.ndistinct <= DICTIONARY_MAX)
+        return 1;
+    return isnan(known.nbytes) ? UNKNOWN_STRING_COST : 1 + known.nbytes / STRING_NBYTES_PER_COST;
+}
 
 static double rank_of(struct dag *dag, const struct stage *stage)
 {
-    bool is_string = type_plain(stage->subject->type) == DK_TEXT;
-    double cost =
-        is_string && !(estimate_column(dag, stage->subject).ndistinct <= DICTIONARY_MAX) ? 3 : 1;
-    return cost / (1.001 - estimate_selectivity(dag, stage->mask));
+    return cost_of_test(dag, stage->subject) / (1.001 - estimate_selectivity(dag, stage->mask));
 }
 
 /* Predicates on one column share a stage. Returns how many there are. */

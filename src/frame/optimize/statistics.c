@@ -29,18 +29,19 @@ double estimate_width(const struct col *col)
 static struct column_statistics unknown_column(struct dag *dag, const struct col *col)
 {
     double nrows = col->rows ? estimate_rows(dag, col->rows) : 1;
-    return (struct column_statistics){NAN, NAN, nrows, nrows};
+    return (struct column_statistics){NAN, NAN, nrows, nrows, NAN};
 }
 
 static struct column_statistics statistics_of_scan(struct dag *dag, const struct col *col)
 {
     const struct source *source = col->rows->source;
     struct column_statistics found = unknown_column(dag, col);
-    struct column_estimate estimate = {NAN, NAN, NAN};
+    struct column_estimate estimate = {NAN, NAN, NAN, NAN};
     if (source->type->estimate)
         source->type->estimate(source, col->number, &estimate);
     found.min = estimate.min;
     found.max = estimate.max;
+    found.nbytes = estimate.nbytes;
     found.ndistinct = fmin(found.ndistinct, estimate.ndistinct);
     if (type_is_integer(type_plain(col->type)))
         found.ndistinct = fmin(found.ndistinct, found.max - found.min + 1);
@@ -56,7 +57,7 @@ static double multiplied_rows(const struct dag *dag, const struct regroup *regro
 
 static struct column_statistics statistics_of_concat(struct dag *dag, const struct col *col)
 {
-    struct column_statistics all = {INFINITY, -INFINITY, 0, 0};
+    struct column_statistics all = {INFINITY, -INFINITY, 0, 0, NAN};
     for (int32_t i = 0; i < col->rows->regroup->ninputs; i++) {
         const struct col *input = operator_input_of(col, i);
         if (!input || input->type != col->type)
@@ -107,7 +108,7 @@ static struct column_statistics statistics_of_call(struct dag *dag, const struct
         return statistics_of_dates(dag, call);
     if (part || is_call_of(call, FUNCTION_ASTYPE))
         return estimate_column(dag, part ? part : call->inputs[0]);
-    struct column_statistics found = {NAN, NAN, 1, 1};
+    struct column_statistics found = {NAN, NAN, 1, 1, NAN};
     for (int32_t i = 0; i < call->ninputs; i++) {
         struct column_statistics input = estimate_column(dag, call->inputs[i]);
         found.ndistinct *= input.ndistinct;
@@ -134,7 +135,7 @@ static struct column_statistics find_statistics(struct dag *dag, const struct co
     case COL_LITERAL:
     case COL_SCALAR:
     case COL_SPREAD:
-        return (struct column_statistics){NAN, NAN, 1, 1};
+        return (struct column_statistics){NAN, NAN, 1, 1, NAN};
     default:
         return unknown_column(dag, col);
     }
@@ -148,7 +149,7 @@ struct column_statistics estimate_column(struct dag *dag, const struct col *col)
         return *known;
     struct column_statistics *found = dag_alloc(dag, sizeof(*found));
     if (!found)
-        return (struct column_statistics){NAN, NAN, NAN, NAN};
+        return (struct column_statistics){NAN, NAN, NAN, NAN, NAN};
     *found = find_statistics(dag, col);
     dag_remember(dag, col, tag, found);
     return *found;

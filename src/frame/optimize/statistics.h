@@ -11,6 +11,7 @@ struct column_statistics {
     double max;
     double ndistinct; /* rather too many than too few */
     double nrows;
+    double nbytes; /* that a scan decodes for each value; NAN: not known */
 };
 
 /* Runtime filters are left out, since their joins account for the same rows. */

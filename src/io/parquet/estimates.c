@@ -92,6 +92,7 @@ void parquet_estimate(const struct source *self, int32_t number, struct column_e
         add_footer(&totals, atomic_load(&source->files[sampled(i, count, source->nfiles)].footer),
                    column);
     double bits = totals.nvalues > 0 ? 8 * totals.nbytes / totals.nvalues : 0;
+    out->nbytes = bits > 0 ? bits / 8 : NAN;
     bool is_sorted = totals.nchunks > 1 && totals.nmoves == totals.nchunks - 1;
     bool has_codes = column->type == DK_TEXT || type_is_float(type_plain(column->type));
     if (has_codes && !is_sorted && !totals.has_plain_chunk && bits >= 1 && bits <= CODE_BITS_MAX)
