@@ -55,7 +55,9 @@ def has_implicit_index(call: dict[str, Any], block: Block, rows: pd.DataFrame) -
 
 def proves(column: pd.Series, dtype: Any) -> bool:
     if dtype == np.float64:  # integers become floats only beside a missing value
-        return bool(column.dtype == dtype and len(column) and (not column.hasnans or (column % 1 > 0).any()))
+        if column.dtype != dtype or not len(values := column.to_numpy()):
+            return False
+        return bool(not np.isnan(values).any() or (np.floor(values) < values).any())
     if dtype.kind == "M":
         return bool(column.notna().any())
     return bool(column.dtype.kind == "O" and (column.dtype != object or pd.api.types.infer_dtype(column) == "string"))
@@ -69,7 +71,7 @@ def unsure_columns(function: Any, block: Block, labels: list[Any]) -> set[Any]:
         rows = first_rows(function.keywords, block)
         need(list(rows.columns) == labels, "its files have different headers")
         need(rows.empty or not has_implicit_index(function.keywords, block, rows), "its rows have more fields than its header")
-        sample = function.keywords["head"].dtypes
+        sample = function.keywords["head"].dtypes.to_dict()
         known[key] = {label for label, column in rows.items() if not proves(column, sample[label])}
     return known[key]
 
