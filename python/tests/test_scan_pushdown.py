@@ -210,9 +210,10 @@ def test_factoring_an_or_hides_no_error_of_an_expression(tmp_path):
 
 
 def test_short_strings_are_tested_before_long_ones(tmp_path):
-    data = pd.DataFrame({"long": [f"{i:0100}" for i in range(5000)], "short": [f"{i}" if i % 9 == 0 else "" for i in range(5000)]})
+    data = pd.DataFrame({"long": [f"{i:0100}" for i in range(5000)], "short": ["" if i % 9 else f"{i}" for i in range(5000)]})
     data = pd.concat([data] * 60, ignore_index=True)  # too many rows for a sample
     data.to_parquet(tmp_path / "a.parquet", use_dictionary=False)
-    found, expected = (df[df.long.str.contains("77") & (df.short != "")] for df in (dd.read_parquet(tmp_path / "a.parquet"), data))
+    stored = dd.read_parquet(tmp_path / "a.parquet")
+    found, expected = (df[df.long.str.contains("77") & (df.short != "")] for df in (stored, data))
     assert [re.findall(r"long|short", line) for line in checked(found) if "Filter" in line] == [["long"], ["short"]]
     assert list(found.compute().index) == list(expected.index)

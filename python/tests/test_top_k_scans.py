@@ -103,7 +103,7 @@ def test_row_groups_are_skipped(tmp_path: Path) -> None:
     df = rising(tmp_path / "rows.parquet")
     df = df[df.word.str.contains("w", na=False)]
     assert skipped_rows(df.nsmallest(5, "key")) == NROWS - 100
-    assert skipped_rows(df.nlargest(5, "key")) == NROWS - 400
+    assert skipped_rows(df.nlargest(5, "key")) == NROWS - 305  # three row groups show the trend; then only contenders are read
 
 
 @pytest.mark.parametrize("na_position", ["first", "last"])

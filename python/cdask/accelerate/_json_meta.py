@@ -56,7 +56,8 @@ def separated(item: str, closing: str) -> str:
 
 def any_like(values: Iterable[Any]) -> str:
     """Matches valid JSON that has arrays and objects only at the depths at which these values have them."""
-    lists, objects = ([one for one in values if type(one) is kind] for kind in (list, dict))
+    lists = [one for one in values if type(one) is list]
+    objects = [one for one in values if type(one) is dict]
     choices = [STRING, NUMBER, "null|true|false"]
     if lists:
         items = separated(any_like([item for one in lists for item in one]), r"\]")
