@@ -1,4 +1,6 @@
 """agg() and apply() by column give pandas' result when a function returns more than one value for a column."""
+import datetime
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -64,9 +66,48 @@ def test_functions_with_the_same_name(df):
         assert_same(call(df), call(ROWS))
 
 
+def most_frequent(column):
+    return column.mode(dropna=False).squeeze()
+
+
 def test_one_value_where_dummy_rows_give_several(df):
-    made = df.x.agg(lambda column: column.mode().squeeze())
-    assert (made.compute(), int(made), float(made)) == (2, 2, 2.0)
+    made = df.x.agg(most_frequent)
+    assert type(made) is type(df.x.sum()) and made.dtype == "int64" and made.compute() == most_frequent(ROWS.x)
+    row, table = df[["x"]].agg(most_frequent), df[["x"]].agg([most_frequent])
+    assert type(row) is type(df.sum()) and isinstance(table, dd.DataFrame)
+    assert_same(row, ROWS[["x"]].agg(most_frequent))
+    assert_same(table, ROWS[["x"]].agg([most_frequent]))
+    assert_same(df.y.agg(most_frequent), ROWS.y.agg(most_frequent))
+
+
+@pytest.mark.parametrize("values", [["S,M", "S,M", "L"], [datetime.date(2020, 1, day) for day in (2, 2, 3)],
+                                    pd.array([None, None, 4], "Int64")], ids=["strings", "dates", "nulls"])
+def test_that_value_keeps_its_type(values):
+    column = pd.Series(values)
+    assert repr(dd.from_pandas(column, npartitions=2).agg(most_frequent).compute()) == repr(column.agg(most_frequent))
+
+
+@pytest.mark.parametrize("last", ["def", None])
+def test_a_null_makes_pandas_pass_the_column(last):
+    rows = pd.DataFrame({"s": ["a", "bc", last]})
+    lazy = dd.from_pandas(rows, npartitions=2)
+    for funcs in [len], {"s": len}:
+        assert_same(lazy.apply(funcs), rows.apply(funcs))
+    assert lazy[lazy.s == "z"].apply([len]).compute().empty
+    if last is None:
+        assert isinstance(lazy.apply([len]), dd.DataFrame) and type(lazy.apply({"s": len})) is type(lazy.count())
+
+
+def test_functions_with_rows_read_nothing_early(df):
+    def unread(part):
+        raise AssertionError
+
+    rows = df.map_partitions(unread, meta=ROWS.iloc[:0])
+    for function in pd.Series.value_counts, pd.Series.cumsum, np.sqrt, lambda column: column[column > 5]:
+        for call in CALLS.values():
+            made = call(rows, function)
+            with pytest.raises(AssertionError):
+                made.compute()
 
 
 @pytest.mark.parametrize("size", ["size", np.size])

@@ -5,19 +5,22 @@ import functools
 from collections.abc import Callable
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
 from ... import _tasks
+from ..._computing._replay import reads_early
 from ...delayed import delayed
 from .._support._mixed import as_table
 from ._gather import gathered
 from ._user_meta import is_users, shows_user
 
 WITH_ROWS = pd.DataFrame, pd.Series, pd.Index
+IN_SCALARS = np.generic, int, float, str, pd.Timestamp, pd.Timedelta  # the values that a Scalar returns unchanged
 
 
-class SeveralValuesError(Exception):
-    """The call is left to by_pandas_alone(). Users never see this."""
+class NoAggregateError(Exception):
+    """The result is not one value for each column and label, so the call is left to by_pandas_alone(). Users never see this."""
 
 
 class OneValue:
@@ -33,6 +36,28 @@ class OneValue:
             raise ValueError(f"{self.__name__}() returned one value for dummy rows, and a {type(made).__name__} for the real "
                              "ones: return the same kind of result for both, or compute() first")
         return made
+
+
+def example_of_value(func: Callable, whole: Any, args: tuple, kwargs: dict[str, Any], several: tuple[type, ...]) -> Any:
+    """What describes the value that `func` returns for a column. If dummy rows disagree on whether it is one value, the real
+    ones decide now, since the class of the call's result depends on it.
+    Errors: NoAggregateError, it returns one of `several`."""
+    column = whole._example()
+    if not isinstance(example := func(column, *args, **kwargs), several):
+        return example
+    if squeezes(func, column, args, kwargs):
+        reads_early()
+        if isinstance(delayed(func)(whole, *args, **kwargs).compute(), IN_SCALARS):
+            return example
+    raise NoAggregateError
+
+
+def squeezes(func: Callable, column: pd.Series, args: tuple, kwargs: dict[str, Any]) -> bool:
+    """Whether it returns one value for one row, as mode().squeeze() does."""
+    try:
+        return isinstance(func(column.iloc[:1], *args, **kwargs), IN_SCALARS)
+    except Exception:
+        return False
 
 
 def method_of(rows: Any, name: str, args: tuple, kwargs: dict[str, Any]) -> Any:

@@ -17,7 +17,7 @@ from .._expression._kinds import RowBase, RowsBase, ScalarBase, SeriesBase
 from .._functions import _fitting
 from .._functions._gather import called_once, gathered, with_all_rows
 from .._functions._meta import as_described, is_scalar_meta
-from .._functions._one_value import WITH_ROWS, OneValue, SeveralValuesError, by_pandas_alone
+from .._functions._one_value import WITH_ROWS, NoAggregateError, OneValue, by_pandas_alone, example_of_value
 from .._functions._removed_nulls import all_columns
 from .._functions._untyped_results import concatenated, loaded, pickled
 from .._functions._user_meta import is_narrow, is_users, mapped, mapping_of
@@ -29,10 +29,10 @@ def name_of(func: Any) -> str:
 
 
 def by_label(funcs: Sequence[Any]) -> dict[str, Any]:
-    """Errors: SeveralValuesError, some have the same label, as all lambdas have."""
+    """Errors: NoAggregateError, some have the same label, as all lambdas have."""
     labelled = {name_of(func): func for func in funcs}
     if len(labelled) < len(funcs):
-        raise SeveralValuesError
+        raise NoAggregateError
     return labelled
 
 
@@ -52,17 +52,16 @@ def by_method(rows: Any, func: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
 
 def applied(column: Any, func: Any, args: tuple, kwargs: dict[str, Any], spread: tuple[type, ...] = ()) -> Any:
     """One aggregate of a column: a Scalar. The items of a result of the classes `spread` count as rows.
-    Errors: SeveralValuesError, and those of by_method()."""
+    Errors: NoAggregateError, and those of by_method()."""
     if is_method(func):
         made = by_method(column, func, args, kwargs)
     else:
         whole = gathered("agg", column)
-        if isinstance(example := func(whole._example(), *args, **kwargs), (*WITH_ROWS, *spread)):
-            raise SeveralValuesError
+        example = example_of_value(func, whole, args, kwargs, (*WITH_ROWS, *spread))
         made = called_once(OneValue(func), whole, args, kwargs, example)
         made = reduced(made, "first") if isinstance(made, SeriesBase) else made
     if isinstance(made, (RowBase, RowsBase, Delayed)):
-        raise SeveralValuesError
+        raise NoAggregateError
     return made
 
 
@@ -170,12 +169,12 @@ def agg(rows: Any, func: Any, axis: Any, args: tuple, kwargs: dict[str, Any]) ->
         raise NotImplementedError("agg(axis=1) is not supported: call the method itself, such as df.sum(axis=1)")
     try:
         return aggregates(rows, func, args, kwargs)
-    except SeveralValuesError:
+    except NoAggregateError:
         return by_pandas_alone("agg", rows, (func, 0, *args), kwargs)
 
 
 def aggregates(rows: Any, func: Any, args: tuple, kwargs: dict[str, Any]) -> Any:
-    """Errors: SeveralValuesError."""
+    """Errors: NoAggregateError."""
     if func is None:
         return by_own_names(rows, kwargs)
     is_frame = hasattr(rows, "columns")

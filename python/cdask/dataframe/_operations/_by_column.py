@@ -9,12 +9,13 @@ from typing import Any
 import numpy as np
 
 from ... import _tasks
+from ..._computing._replay import reads_early
 from ..._conversion import _axes
 from ...delayed import collect
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import side_by_side
 from .._expression._kinds import ScalarBase, SeriesBase
-from .._functions._one_value import SeveralValuesError, by_pandas_alone
+from .._functions._one_value import NoAggregateError, by_pandas_alone
 from ._agg import is_method, of_whole_column
 from ._scalar_results import one_row, reduced
 
@@ -30,7 +31,7 @@ def by_column(rows: Any, func: Any, /, axis: Any = 0, raw: bool = False, result_
         return None
     by_row = kwargs.get("by_row", "compat")
     kwargs = _tasks.without_options(OPTIONS, func, 1 + len(args), kwargs)
-    if isinstance(func, (list, dict)) and by_row and takes_values(rows._example(), func, args, kwargs):
+    if isinstance(func, (list, dict)) and by_row and takes_values(rows, func, args, kwargs):
         return by_pandas_alone("apply", rows, (func,), {"args": args, **kwargs})
     if isinstance(func, (str, list, dict)):
         return rows.agg(func, 0, *args, **kwargs)
@@ -39,7 +40,7 @@ def by_column(rows: Any, func: Any, /, axis: Any = 0, raw: bool = False, result_
                                   "compute() first")
     try:
         return _axes.with_axis_of(together({name: of_column(rows[name], func, args, kwargs) for name in rows._names()}), rows)
-    except SeveralValuesError:
+    except NoAggregateError:
         return by_pandas_alone("apply", rows, (with_arguments,), {"args": (func, args, kwargs)})
 
 
@@ -48,23 +49,35 @@ def with_arguments(column: Any, func: Callable, args: tuple, kwargs: dict[str, A
     return func(column, *args, **kwargs)
 
 
-def takes_values(example: Any, funcs: Any, args: tuple, kwargs: dict[str, Any]) -> bool:
-    """pandas tries most functions in a list or dict with each value, before it passes the column. The result then has a column
-    for each function. What fails with dummy values may work with the real ones."""
-    for name, column in example.items():
+def takes_values(rows: Any, funcs: Any, args: tuple, kwargs: dict[str, Any]) -> bool:
+    """pandas tries most functions in a list or dict with each value, and passes the column only if that fails. It may fail for
+    nulls alone, as len() does."""
+    need_nulls = set()
+    for place, (name, column) in enumerate(rows._example().items()):
         given = funcs.get(name, []) if isinstance(funcs, dict) else funcs
         for func in itertools.filterfalse(is_method, given if isinstance(given, list) else [given]):
-            try:
-                if column.to_frame("column").apply([func], args=args, **kwargs).columns.nlevels > 1:
+            if not gets_column(column, func, args, kwargs):
+                if not gets_column(column.shift(), func, args, kwargs):
                     return True
-            except Exception:
-                return True
-    return False
+                need_nulls.add(place)
+    if not need_nulls:
+        return False
+    reads_early()
+    return not rows.iloc[:, sorted(need_nulls)].isna().any().compute().all()
+
+
+def gets_column(column: Any, func: Callable, args: tuple, kwargs: dict[str, Any]) -> bool:
+    """A function that got each value has a column of its own in the result. What fails with dummy values may work with the real
+    ones."""
+    try:
+        return column.to_frame("column").apply([func], args=args, **kwargs).columns.nlevels == 1
+    except Exception:
+        return False
 
 
 def of_column(column: Any, func: Callable, args: tuple, kwargs: dict[str, Any]) -> Any:
     """func(column), or, if it cannot work with lazy columns, the same with all values.
-    Errors: SeveralValuesError, and those of `func`."""
+    Errors: NoAggregateError, and those of `func`."""
     if isinstance(func, np.ufunc):
         return func(column, *args, **kwargs)
     try:
@@ -80,13 +93,13 @@ def is_one_value(thing: Any) -> bool:
 
 
 def together(made: dict[Any, Any]) -> Any:
-    """Single values as a Row, columns with the same rows as a dataframe.   Errors: SeveralValuesError, they are neither."""
+    """Single values as a Row, columns with the same rows as a dataframe.   Errors: NoAggregateError, they are neither."""
     if all(map(is_one_value, made.values())):
         return one_row({name: one if isinstance(one, ScalarBase) else literal(one) for name, one in made.items()})
     if all(isinstance(one, SeriesBase) for one in made.values()):
         with contextlib.suppress(ValueError):  # they are not aligned
             return side_by_side(list(made.values()), list(made))
-    raise SeveralValuesError
+    raise NoAggregateError
 
 
 def literal(value: Any) -> Any:
