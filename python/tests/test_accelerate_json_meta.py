@@ -62,7 +62,7 @@ def test_lines_that_may_change_them(tmp_path, last):
 @pytest.mark.filterwarnings("ignore")
 @pytest.mark.parametrize(("first", "last"), [
     (line(s='"12"'), line()), (line(x="1.0"), line()), (line(date='"today"'), line()), (line(date="null"), line()),
-    (line(), line(s="1")), ('{"1": 1, "2": "' + "a" * 99 + '"}', '{"1": 1, "2": "a"}'), ("\ufeff" + line(), line())])
+    ('{"1": 1, "2": "' + "a" * 99 + '"}', '{"1": 1, "2": "a"}'), ("\ufeff" + line(), line())])
 def test_first_lines_that_leave_the_dtypes_open(tmp_path, first, last):
     assert not is_native(tmp_path, last, first)
 
@@ -74,6 +74,10 @@ def test_first_lines_that_leave_the_dtypes_open(tmp_path, first, last):
     (line(seen_at="1" * 10), line(seen_at="1" + "9" * 9))])
 def test_first_lines_that_settle_them(tmp_path, first, last):
     assert is_native(tmp_path, last, first)
+
+
+def test_a_number_among_strings_changes_their_dtype_unless_they_are_objects(tmp_path):
+    assert is_native(tmp_path, line(s="1")) == (pd.Series(["a"]).dtype == object)
 
 
 def test_options_of_pandas_decide_the_dtypes(tmp_path):
