@@ -152,9 +152,10 @@ def test_a_call_that_cannot_be_replayed_gets_the_real_type(tmp_path, name):
     lambda df: str(df.x.dt.tz) == "UTC+02:00", lambda df: df.x.values.dtype == object,
     lambda df: df.select_dtypes("datetime").shape[1] == 0, lambda df: not hasattr(df.select_dtypes("datetime"), "x"),
     lambda df: isinstance(df.assign(k=1).describe(), dd.DataFrame)])
-def test_a_made_up_type_does_not_show(tmp_path, look):
+@pytest.mark.parametrize("declared", ["str", "object"])
+def test_a_made_up_type_does_not_show(tmp_path, look, declared):
     function = logging_to(tmp_path / "calls", lambda x: f"{2000 + x}-01-01 00:00+02:00")
-    frame = dd.to_datetime(dd.from_pandas(DATA, npartitions=3).apply(function, meta=("x", "str"))).to_frame()
+    frame = dd.to_datetime(dd.from_pandas(DATA, npartitions=3).apply(function, meta=("x", declared))).to_frame()
     with pytest.warns(UserWarning, match="will get them again"):
         assert look(frame)
 

@@ -201,7 +201,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 end_deferrals(step)
             elif not (unsettled or has_settled or has_run) and weak_guesses(step):
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
-                unsettled = () if falls_back(problem, weak) else steps_before(step)  # the call may accept the real types
+                # The call may accept other types. Only the real ones tell whether a column is missing.
+                unsettled = () if not isinstance(problem, KeyError) and falls_back(problem, weak) else steps_before(step)
             elif is_built or not falls_back(problem, seen):
                 if is_built and not has_run:  # programs catch such errors, as hasattr() does
                     end_look()
