@@ -83,9 +83,15 @@ def test_options_of_pandas_2(tmp_path, options, remedy):
             dd.read_csv(path, **options)
 
 
-def test_a_date_parser_is_refused(plain):
-    with pytest.raises(ValueError if "date_parser" in PANDAS else TypeError, match="date_parser.*use date_format"):
-        dd.read_csv(plain, date_parser=pd.to_datetime)
+@pytest.mark.filterwarnings("ignore:.*date_parser")
+def test_a_date_parser_works_where_pandas_has_it(tmp_path):
+    (path := tmp_path / "days.csv").write_text("day,n\n2024-02-03,1\n2024-04-05,2\n")
+    options = {"parse_dates": ["day"], "date_parser": lambda days: pd.to_datetime(days, format="%Y-%d-%m")}
+    if "date_parser" in PANDAS:
+        assert dd.read_csv(path, **options).compute().day.dt.month.tolist() == [3, 5]
+    else:
+        with pytest.raises(TypeError, match="date_parser.*use date_format"):
+            dd.read_csv(path, **options)
 
 
 def test_header_is_no_bool(plain):

@@ -5,6 +5,7 @@ import re
 import numpy as np
 import pandas as pd
 import pytest
+from versions import judged
 
 import cdask.dataframe as dd
 
@@ -51,7 +52,7 @@ CALLS = {
 
 
 @pytest.mark.filterwarnings("ignore:.*(all rows in one task|is deprecated)")
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", judged(CALLS, ["sum of nullable strings"], since=(2, 3)))
 def test_as_in_pandas(name):
     found, wanted = CALLS[name](dd.from_pandas(ROWS, npartitions=3)).compute(), CALLS[name](ROWS)
     if isinstance(wanted, pd.DataFrame):

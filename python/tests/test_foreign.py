@@ -22,7 +22,10 @@ def lazy():
                                   lambda thing: pd.isna(thing), lambda thing: np.nan_to_num(thing)])
 @pytest.mark.parametrize("part", [part for _, part in ROWS], ids=[name for name, _ in ROWS])
 def test_numpy_sees_the_values(lazy, make, part):
-    np.testing.assert_array_equal(np.asarray(make(part(lazy[["a", "b"]]))), np.asarray(make(part(NUMBERS))))
+    """On processors with AVX-512, NumPy 1 has a logarithm of its own, whose last bit may differ from the C library's."""
+    found, expected = np.asarray(make(part(lazy[["a", "b"]]))), np.asarray(make(part(NUMBERS)))
+    assert found.shape == expected.shape
+    np.testing.assert_allclose(found, expected, rtol=4e-16 if make is np.log else 0)
 
 
 @pytest.mark.parametrize("function", [list, sorted, set, max, min, sum, np.where, np.unique, np.linalg.norm, np.atleast_1d,
