@@ -120,14 +120,16 @@ def test_an_early_result_on_a_closed_cluster_is_computed_again(note):
     assert df.id.compute().tolist() == IDS == note.ids()
 
 
-def test_a_lazy_argument_of_a_task_is_computed_once(note):
+@pytest.mark.parametrize("data", [DATA.drop(columns="word"), DATA.astype({"word": object})], ids=["exact types", "an open type"])
+def test_a_lazy_argument_of_a_task_is_computed_once(note, data):
     def count(rows):
         return len(rows)
 
     with small_cluster() as client:
         for submit in (lambda df: client.submit(count, df), lambda df: client.submit(count, rows=df),
-                       lambda df: client.map(count, [df])[0], lambda df: client.map(lambda _, rows: len(rows), [0], rows=df)[0]):
-            assert submit(dd.from_pandas(DATA, 3).map_partitions(note, meta=DATA[:0])).result() == len(DATA)
+                       lambda df: client.map(count, [df])[0], lambda df: client.map(lambda _, rows: len(rows), [0], rows=df)[0],
+                       lambda df: client.submit(abs, client.submit(count, df))):
+            assert submit(dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])).result() == len(DATA)
             assert note.ids() == IDS
 
 

@@ -60,6 +60,7 @@ class Future(DaskDelayed):
     __slots__ = ("key", "_client", "_handle", "_finish", "_received", "_cancelled_for", "_callbacks", "_for_dask",
                  "_restart", "_refusal", "_captured", "_type", "__dict__", "__weakref__")
     __class_getitem__ = classmethod(types.GenericAlias)
+    _journals = frozenset()  # with early results that this task or its inputs have yet to claim
 
     def __init__(self, key, client=None):
         client, handle = client or client_for(), _abi.future_p()

@@ -22,6 +22,8 @@ class Restart:
         self.lazies = weakref.WeakKeyDictionary(zip(futures, map(_replay.traced_copy, lazies), strict=True))
         for future in futures:
             future._restart = self
+            if self.journal.reuses:
+                future._journals = frozenset([self.journal])
 
     def applies_to(self, future: Any) -> bool:
         """For a future whose task has failed."""
@@ -52,3 +54,10 @@ class Restart:
             for future in lazies:
                 future._restart = None if future._restart is self else future._restart
                 future._client._watch(future)
+
+
+def pass_journals(inputs: list[Any], dependents: list[Any]) -> None:
+    """A lazy argument has no future that the user holds. Without its journal, a function would get its early rows again."""
+    if journals := frozenset(journal for one in inputs if one._journals and not one.done() for journal in one._journals):
+        for future in dependents:
+            future._journals = journals

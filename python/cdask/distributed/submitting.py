@@ -25,7 +25,7 @@ from .futures import Future
 from .futures_of import futures_of
 from .gathering import handle_of, handles_of
 from .map_graph import MapGraph
-from .restarts import Restart
+from .restarts import Restart, pass_journals
 from .tokens import call_tokens, random_token
 
 # Calls in the first message of a map. The workers begin with them while the client packs the next, twice as many each time.
@@ -114,7 +114,10 @@ class Submitting:
             sent(_abi.dk_client_submit, self._open(), b"python", values, len(remote) + 1, handles, len(remote), options.filled, out)
         finally:
             _abi.dk_value_unref(value)
-        return Future._of(self, out, options.key)
+        made = Future._of(self, out, options.key)
+        if remote:
+            pass_journals(futures, [made])
+        return made
 
     def _own(self, future):
         """This client's future of what another client's future stands for. When this returns, the scheduler knows that
@@ -207,7 +210,9 @@ class Submitting:
         with collector_paused():
             ids = graph.add_all(func, Keywords(with_slots) if common else kwargs, tasks, {one: futures[one] for one in remote})
         wanted = (_abi.dk_task_id * len(keys)).from_buffer(array.array("I", map(ids.get, keys)))
-        return self._begun(graph, wanted, keys, options)
+        made = self._begun(graph, wanted, keys, options)
+        pass_journals([futures[one] for one in remote], made)
+        return made
 
     def _begin(self, graph, keys, options):
         """Submits a graph and returns the futures of `keys`, by key."""
