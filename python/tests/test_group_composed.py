@@ -157,6 +157,7 @@ def test_idxmin_of_a_categorical_index() -> None:
     check(lambda rows: rows.groupby("hot").y.idxmin().astype(str), TABLE.set_index("c"))
 
 
+@needs_pandas(3, 0, reason="repeats the name in a level of the columns")
 def test_describe_keeps_columns_of_one_name() -> None:
     check(lambda rows: rows[["hot", "x", "y"]].rename(columns={"y": "x"}).groupby("hot").describe())
 

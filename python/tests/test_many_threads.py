@@ -97,7 +97,8 @@ def test_no_part_of_a_text_file_has_a_format_of_its_own(tmp_path, ending):
     assert written[0] == written[1]
     if ending != "json":
         lines = (gzip.decompress(written[0]) if ending == "csv.gz" else written[0]).decode().splitlines()
-        assert len(lines) == nrows + 1 and [lines[1], lines[-1]] == frame.iloc[[0, -1]].to_csv().splitlines()[1:]
+        assert len(lines) == nrows + 1 and lines[1] == "0,0,2020-01-01 00:00:00.000,1 days 00:00:00.000000"
+        assert lines[-1] == frame.iloc[[-1]].to_csv().splitlines()[1]
 
 
 @pytest.mark.parametrize("count", [1, 64])

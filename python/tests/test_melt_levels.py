@@ -1,6 +1,7 @@
 """melt() gives a column for each level of the column names, and a wrong number of names is an error."""
 import pandas as pd
 import pytest
+from versions import PANDAS
 
 import cdask.dataframe as dd
 from cdask.dataframe._calls._same_rows import side_by_side
@@ -11,6 +12,8 @@ DATA = pd.DataFrame([[1, 2, 3], [4, 5, 6]], columns=pd.MultiIndex.from_tuples([(
 @pytest.mark.parametrize("options", [{}, {"var_name": ["p", "q"]}, {"var_name": ["p"]}, {"value_vars": [("b", "x"), ("a", "x")]},
                                      {"id_vars": [("a", "y")], "var_name": ["p", "q"]}], ids=str)
 def test_levels(options):
+    if "var_name" in options and PANDAS < (2, 3):
+        pytest.skip("pandas before 2.3 may refuse a list of names")
     assert dd.from_pandas(DATA, npartitions=2).melt(**options).compute().values.tolist() == DATA.melt(**options).values.tolist()
 
 

@@ -78,6 +78,8 @@ def read_column(path, values, **options):
 @pytest.mark.parametrize("values", [*(pa.array(values, name) for name, values in GAPS.items()), pa.array([Decimal(1), None])],
                          ids=lambda values: str(values.type))
 def test_isin_with_missing_members(tmp_path, values):
+    if values.type == pa.string() and PANDAS < (3, 0):
+        pytest.skip("pandas before 3.0 tells None from NaN among strings")
     lazy = read_column(tmp_path, values)
     column = lazy.compute()
     for missing in (None, np.nan, pd.NA, pd.NaT):

@@ -15,6 +15,7 @@ import pandas as pd
 import pytest
 import run_notebook
 from tree import ROOT
+from versions import needs_pandas
 
 NOTEBOOKS = ("orders_and_customers", "sensors", "web_log")
 IMPORT = "import cdask.dataframe as dd"
@@ -83,7 +84,9 @@ def same(got: Any, want: Any) -> None:
         assert got == want
 
 
-@pytest.mark.parametrize("name", NOTEBOOKS)
+@pytest.mark.parametrize("name", [
+    pytest.param(name, marks=needs_pandas(3, 0, reason="puts equal counts in any order") if name == "web_log" else ())
+    for name in NOTEBOOKS])
 def test_cell_by_cell(name: str, folder: Path, eager: types.SimpleNamespace, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(folder)
     cells = run_notebook.sources(ROOT / f"examples/{name}.ipynb")

@@ -21,7 +21,7 @@ OF_SHARED = {
     "astype of each": lambda df: df["a"].astype(pd.Series(["int8", "float32"], ["a", "a"])),
     "melt": lambda df: df.melt("k", ["a"]),
     "melt of all": lambda df: df[["a", "k"]].melt("k"),
-    "select_dtypes": lambda df: df.select_dtypes(iter(["float64", "category"])),
+    "select_dtypes": lambda df: df.select_dtypes((iter if hasattr(df, "npartitions") else list)(["float64", "category"])),
 }
 
 

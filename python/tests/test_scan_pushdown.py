@@ -214,6 +214,6 @@ def test_short_strings_are_tested_before_long_ones(tmp_path):
     data = pd.concat([data] * 60, ignore_index=True)  # too many rows for a sample
     data.to_parquet(tmp_path / "a.parquet", use_dictionary=False)
     stored = dd.read_parquet(tmp_path / "a.parquet")
-    found, expected = (df[df.long.str.contains("77") & (df.short != "")] for df in (stored, data))
+    found, expected = (df[df.long.str.contains("77", na=False) & (df.short != "")] for df in (stored, data))
     assert [re.findall(r"long|short", line) for line in checked(found) if "Filter" in line] == [["long"], ["short"]]
     assert list(found.compute().index) == list(expected.index)

@@ -4,6 +4,7 @@ import datetime
 import numpy as np
 import pandas as pd
 import pytest
+from versions import needs_pandas
 
 import cdask.dataframe as dd
 
@@ -80,8 +81,10 @@ def test_one_value_where_dummy_rows_give_several(df):
     assert_same(df.y.agg(most_frequent), ROWS.y.agg(most_frequent))
 
 
-@pytest.mark.parametrize("values", [["S,M", "S,M", "L"], [datetime.date(2020, 1, day) for day in (2, 2, 3)],
-                                    pd.array([None, None, 4], "Int64")], ids=["strings", "dates", "nulls"])
+@pytest.mark.parametrize("values", [
+    ["S,M", "S,M", "L"], [datetime.date(2020, 1, day) for day in (2, 2, 3)],
+    pytest.param(pd.array([None, None, 4], "Int64"), marks=needs_pandas(2, 3, reason="fails in mode() of nullable integers"))],
+    ids=["strings", "dates", "nulls"])
 def test_that_value_keeps_its_type(values):
     column = pd.Series(values)
     assert repr(dd.from_pandas(column, npartitions=2).agg(most_frequent).compute()) == repr(column.agg(most_frequent))
@@ -103,7 +106,7 @@ def test_functions_with_rows_read_nothing_early(df):
         raise AssertionError
 
     rows = df.map_partitions(unread, meta=ROWS.iloc[:0])
-    for function in pd.Series.value_counts, pd.Series.cumsum, np.sqrt, lambda column: column[column > 5]:
+    for function in FUNCTIONS["lazy counts"], np.sqrt, lambda column: column[column > 5]:
         for call in CALLS.values():
             made = call(rows, function)
             with pytest.raises(AssertionError):

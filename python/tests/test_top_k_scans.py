@@ -115,8 +115,8 @@ def test_morsels_are_skipped_without_statistics(tmp_path: Path, ascending: bool,
     rows = pd.DataFrame({"key": keys, "word": np.tile(["news", "games"], 150_000), "back": -np.arange(300_000)})
     rows.to_parquet(tmp_path / "rows.parquet", write_statistics=False, row_group_size=70_001)
     df = dd.read_parquet(tmp_path / "rows.parquet", split_row_groups=False)
-    found, expected = (one[one.word.str.contains("news")].sort_values(["key", "back"], ascending=[ascending, True],
-                                                                      na_position=na_position) for one in (df, rows))
+    found, expected = (one[one.word.str.contains("news", na=False)].sort_values(
+        ["key", "back"], ascending=[ascending, True], na_position=na_position) for one in (df, rows))
     top = found.head(5, npartitions=-1, compute=False)
     pd.testing.assert_frame_equal(top.compute(), expected.head(5))
     with cdask.config.set(scheduler="sync"):

@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 from random_functions import chained_functions, columns
 from test_translation_objects import DATA, OBJECT, built, in_python, inverse, shown, translating  # noqa: F401
+from versions import judged
 
 import cdask.dataframe as dd
 
@@ -94,7 +95,7 @@ def is_native(made):
     return "not translated" not in (plan := made.explain()) and "map_partitions" not in plan
 
 
-@pytest.mark.parametrize("name", NATIVE | OTHERS)
+@pytest.mark.parametrize("name", judged(NATIVE | OTHERS, ["times"]))
 def test_chains_give_the_same(name):
     for data in (DATA, DATA.dropna()):
         ours, theirs = (built((NATIVE | OTHERS)[name], translates, data) for translates in (True, False))
