@@ -37,7 +37,7 @@ def type_of_objects(values: pd.Series | pd.Index) -> Any:
 def type_of(values: pd.Series | pd.Index) -> Any:
     """None: tables have their type, or there are no values to tell it."""
     dtype = values.dtype
-    if pd.api.types.is_object_dtype(dtype):
+    if isinstance(dtype, np.dtype) and dtype.kind == "O":  # is_object_dtype() of pandas 2 raises for Arrow's UUIDs
         return type_of_objects(values)
     if is_extension(dtype):
         return Extension.of_array(values.array)
