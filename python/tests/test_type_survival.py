@@ -11,6 +11,7 @@ import pandas as pd
 import pyarrow as pa
 import pytest
 from extension_arrays import lengths
+from versions import needs_pandas
 
 import cdask.dataframe as dd
 from cdask import _context
@@ -141,7 +142,8 @@ def test_another_process_gets_the_contents_of_types():
                    env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)})
 
 
-@pytest.mark.parametrize("categories", [[0, 10, 20, 30], [30, 10, 5], [30.0, 0.5, 10.0]])
+@pytest.mark.parametrize("categories", [
+    [0, 10, 20, 30], [30, 10, 5], pytest.param([30.0, 0.5, 10.0], marks=needs_pandas(3, 0, reason="recurses in this merge"))])
 def test_the_common_type_of_categoricals(categories):
     left, right = (pd.DataFrame({"x": one}).dropna() for one in (COLUMNS["integers"], categorical(categories)))
     for combine in (lambda lib, *both: lib.concat(both), lambda lib, *both: lib.merge(*both, how="right")):
@@ -172,6 +174,7 @@ def test_a_series_without_a_name_continues_column_0():
     assert dd.concat([column, column.to_frame()]).compute().to_dict("list") == {0: [1, 2, 1, 2]}
 
 
+@needs_pandas(3, 0, reason="selects no column by an Arrow dtype")
 def test_select_dtypes_finds_arrow_types():
     df = dd.from_pandas(pd.DataFrame({"a": pd.array([1], "int64[pyarrow]"), "b": pd.array([1], "Int64")}), 1)
     assert list(df.select_dtypes("int64[pyarrow]").columns) == ["a"]

@@ -11,6 +11,7 @@ import pandas as pd
 import pyarrow as pa
 import pytest
 from pyarrow import parquet
+from versions import needs_pandas
 
 import cdask.dataframe as dd
 from cdask import delayed
@@ -35,7 +36,8 @@ def lines_of(usual, late, count=NUSUAL):
 @pytest.mark.parametrize(("usual", "late"), [
     ({"a": 1}, {"a": 2, "b": 5}), ({}, {"b": "x", "a": 1.5}), ({"a": 1}, {"a": 1.5}), ({"a": 1}, {"a": 1e-7}),
     ({"a": None}, {"a": "hot"}), ({"a": 1}, {"a": 2**63}), ({"a": "12"}, {"a": "12b"}), ({"a": True}, {"a": 7}),
-    ({"a": 1, "b": 1}, {"a": 2.0, "b": 0.5}), ({"sent_at": None}, {"sent_at": 1700000000}),
+    ({"a": 1, "b": 1}, {"a": 2.0, "b": 0.5}),
+    pytest.param({"sent_at": None}, {"sent_at": 1700000000}, marks=needs_pandas(3, 0, reason="may overflow for missing times")),
     ({"a": 1, "b": 0.5, "c": "NaN"}, {"a": "NaN", "b": "-Infinity", "c": 2}), ({"a": "nan"}, {"a": "nanny"}),
     ({"sent_at": None}, {"sent_at": "2024-03-01"}), ({"date": "2024-03-01"}, {"date": "unknown"})], ids=str)
 def test_late_json_keys_and_types(tmp_path, name, usual, late):
