@@ -151,6 +151,19 @@ def late():
 """) == 0
 
 
+@pytest.mark.parametrize("keep", ["contextvars.ContextVar('lazy').set(lazy)", "os.register_at_fork(before=lambda lazy=lazy: None)"])
+def test_a_lazy_object_outlives_the_modules(keep):
+    """The library stays open for the daemon thread, and frees the object's arguments at the very end."""
+    assert run(f"""
+import contextvars, os, threading
+import cdask
+threading.Thread(target=threading.Event().wait, daemon=True).start()
+lazy = cdask.delayed(len)([object()])
+{keep}
+del lazy
+""") == 0
+
+
 @pytest.mark.parametrize("how", ["sync", "threads", "processes"])
 def test_exit_inside_of_a_task(how):
     """sys.exit() of a task ends the program that computes."""

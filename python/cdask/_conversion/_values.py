@@ -198,7 +198,11 @@ class _Class:
             unref(self.value)
 
 
-OBJECT = _abi.dk_object_type(b"python", _free, _pack, _unpack, _nbytes, True, _pack_parts, _unpack_parts, _describe)
+_CALLBACKS = _abi.dk_object_type(b"python", _free, _pack, _unpack, _nbytes, True, _pack_parts, _unpack_parts, _describe)
+# A lazy object may outlive this module when the interpreter ends. So what frees its values stays, but without the Python
+# functions, which would keep all their globals alive.
+OBJECT = _abi.dk_object_type.from_buffer_copy(_CALLBACKS)
+_incref((OBJECT, _free))
 _OBJECT_P = ctypes.pointer(OBJECT)
 
 SAMPLE = 10
