@@ -47,6 +47,10 @@ def returns_only_none(function: Any) -> bool:
     for before, step in itertools.pairwise(dis.get_instructions(function)):
         if step.opname == "RETURN_CONST" and step.argval is not None:
             return False
-        if step.opname == "RETURN_VALUE" and (step.is_jump_target or before.opname != "LOAD_CONST" or before.argval is not None):
+        if step.opname == "RETURN_VALUE" and (step.is_jump_target or not loads_none(before)):
             return False
     return True
+
+
+def loads_none(step: dis.Instruction) -> bool:
+    return step.opname in ("LOAD_CONST", "LOAD_COMMON_CONSTANT") and step.argrepr == "None"
