@@ -78,13 +78,13 @@ def read_column(path, values, **options):
 @pytest.mark.parametrize("values", [*(pa.array(values, name) for name, values in GAPS.items()), pa.array([Decimal(1), None])],
                          ids=lambda values: str(values.type))
 def test_isin_with_missing_members(tmp_path, values):
-    if values.type == pa.string() and PANDAS < (3, 0):
-        pytest.skip("pandas before 3.0 tells None from NaN among strings")
     lazy = read_column(tmp_path, values)
     column = lazy.compute()
-    for missing in (None, np.nan, pd.NA, pd.NaT):
+    are_objects = values.type == pa.string() and PANDAS < (3, 0)  # whose NaN matches no pd.NA, unlike Dask's missing strings
+    for missing in (None, np.nan, pd.NaT, *([] if are_objects else [pd.NA])):
         for members in ([missing], [column[0], missing], pd.Series([column[0], missing], dtype=object)):
-            judge = pd.read_parquet(tmp_path / "x.parquet").x if missing is None and values.type == pa.bool_() else column
+            has_none = missing is None and values.type in (pa.bool_(), pa.string())
+            judge = pd.read_parquet(tmp_path / "x.parquet").x if has_none else column
             assert lazy.isin(members).compute().tolist() == judge.isin(members).tolist(), members
 
 

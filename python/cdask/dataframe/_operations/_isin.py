@@ -11,6 +11,7 @@ from ... import _abi
 from ..._computing._replay import defers_operand
 from ..._conversion._dtypes import knows_categories
 from ..._conversion._type_info import has_arrow_mark
+from ..._support._pandas_versions import is_str
 from ...delayed import Delayed
 from .._calls._members import LISTS, as_series
 from .._calls._native import call
@@ -67,15 +68,16 @@ def native_isin(rows: Any, values: Any) -> Any:
 
 
 def converted_members(values: Any, dtype: Any) -> Any:
-    """A missing bool is NaN in a task, whatever it was at first, so None stands for NaN."""
-    if isinstance(dtype, np.dtype) and dtype.kind == "b" and isinstance(values, LISTS) and any(one is None for one in values):
+    """A missing bool or string is NaN in a task, whatever it was at first, so None stands for NaN."""
+    has_nan = isinstance(dtype, np.dtype) and (dtype.kind == "b" or is_str(dtype))
+    if has_nan and isinstance(values, LISTS) and any(one is None for one in values):
         return [np.nan if one is None else one for one in values]
     return stored_members(values, dtype)
 
 
 def among_stored_values(rows: Any, values: Any) -> Any:
-    """isin(), where times of day match durations, UUIDs match strings and None matches missing bools."""
-    if rows.ndim == 1 and (members := converted_members(values, rows.dtype)) is not None:
+    """isin(), where times of day match durations, UUIDs match strings and None matches missing bools and strings."""
+    if rows.ndim == 1 and (members := converted_members(values, rows._types()[0])) is not None:
         return rows.isin(members)
     if rows.ndim == 2 and not hasattr(values, "iloc"):  # a Series or DataFrame is matched by index
         given = {name: values.get(name, []) if isinstance(values, dict) else values for name in rows._names()}
