@@ -60,7 +60,7 @@ class Future(DaskDelayed):
     __slots__ = ("key", "_client", "_handle", "_finish", "_received", "_cancelled_for", "_callbacks", "_for_dask",
                  "_restart", "_refusal", "_captured", "_type", "__dict__", "__weakref__")
     __class_getitem__ = classmethod(types.GenericAlias)
-    _journals = frozenset()  # with early results that this task or its inputs have yet to claim
+    _journals = frozenset()  # of the tasks before it, until it is done
 
     def __init__(self, key, client=None):
         client, handle = client or client_for(), _abi.future_p()
@@ -142,7 +142,10 @@ class Future(DaskDelayed):
         except RuntimeError:
             return None
         if restart is None:
-            return self._state()
+            state = self._state()
+            if self._journals and state != "pending":
+                self._journals = frozenset()
+            return state
         with restart.replacing:
             if self._restart is restart:
                 state = self._state()
@@ -393,10 +396,18 @@ class Future(DaskDelayed):
             raise MemoryError
         return value
 
+    def _needed_journals(self) -> frozenset:
+        """Those with early results that its task or the tasks before it may still claim."""
+        if not (self._restart or self._journals) or self.done():
+            return frozenset()
+        restart = self._restart
+        return self._journals | {restart.journal} if restart and restart.journal.reuses else self._journals
+
     def _keep_captured(self) -> None:
-        """Its task may ask for the lazy objects that it has captured after the program has dropped this future."""
-        if self._captured and not self.done():
-            self.add_done_callback(lambda _, kept=self._captured: None)
+        """Its task may ask for early results, or for the lazy objects that it has captured, after the program has dropped this
+        future."""
+        if (journals := self._needed_journals()) or self._captured and not self.done():
+            self.add_done_callback(lambda _, kept=(self._captured, journals): None)
 
     def _as_lazy(self):
         """What stands for the future among the arguments of a delayed call."""
@@ -426,6 +437,8 @@ class Future(DaskDelayed):
         None
         """
         self._handle = self._for_dask = self._restart = self._captured = None
+        if self._journals:
+            self._journals = frozenset()
 
     def __reduce__(self):
         return _unpickled, (self.key,)

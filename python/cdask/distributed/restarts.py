@@ -22,8 +22,6 @@ class Restart:
         self.lazies = weakref.WeakKeyDictionary(zip(futures, map(_replay.traced_copy, lazies), strict=True))
         for future in futures:
             future._restart = self
-            if self.journal.reuses:
-                future._journals = frozenset([self.journal])
 
     def applies_to(self, future: Any) -> bool:
         """For a future whose task has failed."""
@@ -57,7 +55,8 @@ class Restart:
 
 
 def pass_journals(inputs: list[Any], dependents: list[Any]) -> None:
-    """A lazy argument has no future that the user holds. Without its journal, a function would get its early rows again."""
-    if journals := frozenset(journal for one in inputs if one._journals and not one.done() for journal in one._journals):
+    """Lets the dependents keep the early results of their inputs. The user may hold no future of those, and a function would
+    then get its early rows again."""
+    if journals := frozenset().union(*(one._needed_journals() for one in inputs)):
         for future in dependents:
             future._journals = journals
