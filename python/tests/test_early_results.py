@@ -1,5 +1,6 @@
 """What cdask reads for its own needs gives a function no row twice without a warning, and serves no later computation."""
 import collections
+import gc
 
 import numpy as np
 import pandas as pd
@@ -7,7 +8,8 @@ import pytest
 
 import cdask
 import cdask.dataframe as dd
-from cdask.distributed import Client
+from cdask._computing._journal import Journal
+from cdask.distributed import Client, Future
 
 pytestmark = pytest.mark.filterwarnings("error:a type was needed")
 DATA = pd.DataFrame({"id": range(100, 112), "key": [7, 8, 9] * 4, "word": ["a", "b"] * 6})  # dummy rows have smaller ids
@@ -120,6 +122,27 @@ def test_an_early_result_on_a_closed_cluster_is_computed_again(note):
     assert df.id.compute().tolist() == IDS == note.ids()
 
 
+def journals():
+    gc.collect()
+    return {one.name for one in gc.get_objects() if type(one) is Journal}
+
+
+@pytest.mark.parametrize("end", [Future.result, Future.release])
+def test_a_future_keeps_early_results_only_while_it_is_pending(note, end):
+    before, data = journals(), DATA.astype({"word": object})
+    with small_cluster() as client:
+        for submit in client.compute, lambda df: client.submit(len, df):
+            end(future := submit(dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])))
+            assert journals() <= before and future.done()
+
+
+def test_a_missing_column_of_numbers_reads_no_rows(note):
+    df = dd.from_pandas(DATA, 3)
+    numbers = df.map_partitions(lambda part: note(part).id, meta=("id", object))
+    assert df.assign(id=numbers).groupby("key").sum(numeric_only=True)["id"].compute().sum() == sum(IDS)
+    assert note.ids() == IDS
+
+
 @pytest.mark.parametrize("data", [DATA.drop(columns="word"), DATA.astype({"word": object})], ids=["exact types", "an open type"])
 def test_a_lazy_argument_of_a_task_is_computed_once(note, data):
     def count(rows):
@@ -128,7 +151,9 @@ def test_a_lazy_argument_of_a_task_is_computed_once(note, data):
     with small_cluster() as client:
         for submit in (lambda df: client.submit(count, df), lambda df: client.submit(count, rows=df),
                        lambda df: client.map(count, [df])[0], lambda df: client.map(lambda _, rows: len(rows), [0], rows=df)[0],
-                       lambda df: client.submit(abs, client.submit(count, df))):
+                       lambda df: client.submit(abs, client.submit(count, df)),
+                       lambda df: client.compute(cdask.delayed(abs)(client.submit(count, df))),
+                       lambda df: client.compute(cdask.delayed(count)(client.compute(df)))):
             assert submit(dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])).result() == len(DATA)
             assert note.ids() == IDS
 

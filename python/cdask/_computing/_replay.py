@@ -201,8 +201,9 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 end_deferrals(step)
             elif not (unsettled or has_settled or has_run) and weak_guesses(step):
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
-                # The call may accept other types. Only the real ones tell whether a column is missing.
-                unsettled = () if not isinstance(problem, KeyError) and falls_back(problem, weak) else steps_before(step)
+                # The call may accept other types. Once rows were read, only their types tell whether a column is missing.
+                is_missing = isinstance(problem, KeyError) and any(one.reads_early for one in steps_before(step))
+                unsettled = () if not is_missing and falls_back(problem, weak) else steps_before(step)
             elif is_built or not falls_back(problem, seen):
                 if is_built and not has_run:  # programs catch such errors, as hasattr() does
                     end_look()

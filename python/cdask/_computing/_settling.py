@@ -139,7 +139,7 @@ def reads_early(has_function: bool = False) -> bool:
     rows. The further runs of the call then get their results. `has_function`: the call itself has mapped one."""
     if not is_recording() or not (has_function or any(step.sites for step in steps_before(_running.call))):
         return False
-    journal().is_early = journal().reuses = True
+    journal().is_early = journal().reuses = _running.call.reads_early = True
     return True
 
 

@@ -103,6 +103,7 @@ class Step:
         self.needs_first_types = False  # its result goes to calls that a restart cannot repeat
         self.shows_index = False  # it makes columns of the index
         self.has_value = False  # its expression has values that a function has made, such as categories
+        self.reads_early = False  # it computes a function's results to learn a type
         self.read_by: str | None = None  # the journal of the call whose rows it was built from, if these serve no other
         self.takes_part = recorder.takes_part or bool(args) and type(args[0]) in HOLDERS
         self.is_in_place = kwargs.get("inplace") is True
