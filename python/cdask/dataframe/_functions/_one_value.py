@@ -47,8 +47,8 @@ def example_of_value(func: Callable, whole: Any, args: tuple, kwargs: dict[str, 
         return example
     if squeezes(func, column, args, kwargs):
         reads_early()
-        if isinstance(delayed(func)(whole, *args, **kwargs).compute(), IN_SCALARS):
-            return example
+        if isinstance(value := delayed(func)(whole, *args, **kwargs).compute(), IN_SCALARS):
+            return pd.Series([value])  # a string alone would be taken for a dtype
     raise NoAggregateError
 
 
