@@ -14,6 +14,7 @@ from ._conversion import _values
 from ._binding._annotations import annotations_of_call
 from ._support._clients import is_dask_future
 from ._support._collector import untrack
+from ._support._shown_values import or_of_value
 from ._on_dask._dask_protocol import DaskDelayed
 from ._binding._lifetime import Handle, Lazy
 from ._tasks import UNEVALUATED, Call, Slot
@@ -237,8 +238,13 @@ class Delayed(DaskDelayed, Lazy):
         """
         return _collections.visualize(self, filename=filename, **options)
 
+    @or_of_value(repr)
     def __repr__(self):
         return f"Delayed('{self._label}')"
+
+    @or_of_value(str)
+    def __str__(self) -> str:
+        return repr(self)
 
     def __getattr__(self, name):
         if name.startswith("_"):

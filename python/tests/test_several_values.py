@@ -90,6 +90,27 @@ def test_that_value_keeps_its_type(values):
     assert repr(dd.from_pandas(column, npartitions=2).agg(most_frequent).compute()) == repr(column.agg(most_frequent))
 
 
+@pytest.mark.parametrize("value", [1000, np.nan, "int64", True, pd.Timestamp("2020-01-01 00:00:00.5")], ids=str)
+@pytest.mark.parametrize("dtype", ["float32", "bool", "datetime64[s]"])
+def test_that_value_may_have_another_type_than_the_column(dtype, value):
+    def function(column):
+        return value if len(modes := column.mode()) == 1 else modes
+
+    rows = pd.DataFrame({"x": np.array([1, 1, 0]).astype(dtype)})
+    lazy = dd.from_pandas(rows, npartitions=2)
+    assert str(lazy.x.agg(function).compute()) == str(value)
+    assert str(lazy.agg(function).compute().x) == str(value)
+
+
+@pytest.mark.parametrize("function", [
+    lambda c: f"{c.min()}-{c.max()}", lambda c: f"{c.mean():.2f}", lambda c: str(c.max()), lambda c: str([c.min(), c.max()]),
+    lambda c: len(str(c.max())), lambda c: c.astype(str) + str(c.max()), lambda c: str(c.nlargest(2)),
+    lambda c: str(c.agg(["min", "max"])), lambda c: f"{c.describe()['max']}", lambda c: str(c.index.max())])
+def test_strings_of_a_column_show_values(df, function):
+    assert_same(df[["x", "y"]].apply(function), ROWS[["x", "y"]].apply(function))
+    assert "Scalar" in str(df.x.max()) and f"{df.x.max()}" == repr(df.x.max())
+
+
 @pytest.mark.parametrize("last", ["def", None])
 def test_a_null_makes_pandas_pass_the_column(last):
     rows = pd.DataFrame({"s": ["a", "bc", last]})

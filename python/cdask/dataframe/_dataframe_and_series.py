@@ -19,6 +19,7 @@ from .._computing._steps import need_first_types
 from .._conversion import _arrow, _axes, _words
 from .._conversion._pandas_schema import arrow_of, restoring, with_none_columns
 from .._support import _shown
+from .._support._shown_values import or_of_value
 from .._support._pandas_versions import IS_PANDAS_2
 from ..delayed import delayed
 from ._calls import _narrow_integers
@@ -2573,6 +2574,7 @@ class Rows(RowsBase, Foreign, Operators):
         """
         return self.compute().to_clipboard(*args, **options)
 
+    @or_of_value(repr)
     def __repr__(self) -> str:
         return _shown.text_of(self) if self.known_divisions else super().__repr__()
 

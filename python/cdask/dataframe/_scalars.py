@@ -17,6 +17,7 @@ from .._conversion import _axes, _carried, _dtypes, _labels, _logical
 from .._conversion._pandas_schema import decoded, restoring
 from .._support._absent import missing
 from .._support._pandas_versions import is_str
+from .._support._shown_values import or_of_value
 from ..delayed import delayed
 from ._calls._arguments import operand
 from ._calls import _from_memory
@@ -119,8 +120,13 @@ class Scalar(ScalarBase, Foreign, Operators):
         return self.dtype.type(value) if hasattr(self.dtype, "itemsize") and self.dtype.kind in "biuf" \
             else value
 
+    @or_of_value(repr)
     def __repr__(self):
         return f"<cdask.dataframe.Scalar: name={self._names()[0]}, dtype={self.dtype}>"
+
+    @or_of_value(str)
+    def __str__(self) -> str:
+        return repr(self)
 
     def __getattr__(self, name: str) -> Any:
         raise missing(self, name, {}, float, pd.Series, pd.Timestamp, pd.Timedelta, otherwise="compute() gives the value")
@@ -188,6 +194,7 @@ class Scalar(ScalarBase, Foreign, Operators):
     def __round__(self, ndigits=None):
         return round(self.compute(), ndigits)
 
+    @or_of_value(format)
     def __format__(self, form):
         return format(self.compute() if form else repr(self), form)
 
@@ -406,6 +413,7 @@ class Row(RowBase, Foreign, Operators):
             return as_table(delayed(operator.getitem)(self, name))
         return Scalar(_abi.dk_col(self._frame, _labels.encoded(name)))
 
+    @or_of_value(repr)
     def __repr__(self):
         entries = "\n".join(f"{name}    {dtype}" for name, dtype in zip(self._names(), self._types()))
         return f"Dask Series Structure:\nnpartitions=1\n{entries}"

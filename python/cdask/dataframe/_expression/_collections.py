@@ -12,6 +12,7 @@ from ..._binding import _errors, _lifetime
 from ..._computing import _collections
 from ..._conversion import _arrow, _carried, _dtypes, _labels
 from ..._support import _shown
+from ..._support._shown_values import or_of_value
 from typing import TYPE_CHECKING
 from typing import Any
 
@@ -142,6 +143,7 @@ class Collection(_lifetime.Lazy):
         """Whether `divisions` are known."""
         return self.divisions[0] is not None
 
+    @or_of_value(repr)
     def __repr__(self):
         return _errors.text(_abi.dk_frame_format, self._frame).rstrip("\n")
 

@@ -11,6 +11,7 @@ import numpy as np
 from ... import _tasks
 from ..._computing._replay import reads_early
 from ..._conversion import _axes
+from ..._support._shown_values import showing_values
 from ...delayed import collect
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import side_by_side
@@ -81,7 +82,8 @@ def of_column(column: Any, func: Callable, args: tuple, kwargs: dict[str, Any]) 
     if isinstance(func, np.ufunc):
         return func(column, *args, **kwargs)
     try:
-        return func(column, *args, **kwargs)
+        with showing_values():
+            return func(column, *args, **kwargs)
     except (AttributeError, NotImplementedError, TypeError):
         return of_whole_column(column, func, args, kwargs)
 

@@ -13,6 +13,7 @@ from ... import _tasks
 from ..._computing import _collections, _replay
 from ..._computing._origins import traced_copy
 from ..._support._shown import structure_of, well_formed
+from ..._support._shown_values import or_of_value
 from ..._support._upcalls import Upcall
 from ...delayed import Delayed, DelayedAttribute, delayed
 
@@ -210,6 +211,7 @@ class Mixed(DelayedTable):
     def _types(self) -> list[Any]:
         return list(self._like.dtypes) if isinstance(self._like, pd.DataFrame) else [self._like.dtype]
 
+    @or_of_value(repr)
     def __repr__(self) -> str:
         if self._like is None:
             return super().__repr__()
