@@ -111,7 +111,6 @@ LONGEST_TEXT = 2**31 - 1  # bytes of an Arrow array of type string
 
 
 def fills_its_buffers(column: pa.ChunkedArray) -> bool:
-    """A slice would keep its parent alive."""
     try:
         return column.get_total_buffer_size() <= 1.1 * column.nbytes
     except pa.ArrowTypeError:  # older versions cannot measure views
@@ -120,7 +119,7 @@ def fills_its_buffers(column: pa.ChunkedArray) -> bool:
 
 def joined(column):
     """Makes one array of a pyarrow.ChunkedArray."""
-    if column.num_chunks == 1 and fills_its_buffers(column):
+    if column.num_chunks == 1 and fills_its_buffers(column):  # a slice would keep its parent alive
         return column.chunk(0)
     if pa.types.is_string(column.type) and column.nbytes > LONGEST_TEXT:
         column = column.cast(pa.large_string())  # otherwise Arrow would leave it in several arrays
