@@ -95,7 +95,7 @@ def is_native(made):
     return "not translated" not in (plan := made.explain()) and "map_partitions" not in plan
 
 
-@pytest.mark.parametrize("name", judged(NATIVE | OTHERS, ["times"]))
+@pytest.mark.parametrize("name", judged(NATIVE | OTHERS, ["times"]))  # with pandas 2, functions' timestamps are not wide
 def test_chains_give_the_same(name):
     for data in (DATA, DATA.dropna()):
         ours, theirs = (built((NATIVE | OTHERS)[name], translates, data) for translates in (True, False))
