@@ -180,7 +180,8 @@ def test_sizes():
 def test_memory_usage(tmp_path):
     """pandas' numbers, for everything but text."""
     data = random_table(np.random.default_rng(2), 200, "time")[["x", "n"]].assign(b=True)
-    lazy = dd.from_pandas(data.set_axis(data.index.copy(deep=True)), npartitions=5)  # pandas 2 counts the hash table of a used index
+    # pandas 2 counts the hash table of a used index.
+    lazy = dd.from_pandas(data.set_axis(data.index.copy(deep=True)), npartitions=5)
     pd.testing.assert_series_equal(lazy.memory_usage().compute(), data.memory_usage())
     pd.testing.assert_series_equal(lazy.memory_usage(index=False).compute(scheduler="processes"), data.memory_usage(index=False))
     assert lazy.x.memory_usage().compute() == data.x.memory_usage()

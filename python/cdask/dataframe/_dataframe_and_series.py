@@ -19,8 +19,8 @@ from .._computing._steps import need_first_types
 from .._conversion import _arrow, _axes, _words
 from .._conversion._pandas_schema import arrow_of, restoring, with_none_columns
 from .._support import _shown
-from .._support._shown_values import or_of_value
 from .._support._pandas_versions import IS_PANDAS_2
+from .._support._shown_values import or_of_value
 from ..delayed import delayed
 from ._calls import _narrow_integers
 from ._calls._arguments import name_list, refuse
