@@ -16,6 +16,7 @@ with _collector.lasting_objects():
     from . import _abi, _moved, _wiring, config, local, multiprocessing, threaded
     from ._for_dask import _dask_hooks, _dask_libraries, _dask_ml
     from ._support import _absent, _submodules
+    from ._support._requirements import avoid_faulty_allocator as _avoid_faulty_allocator
     from ._binding._annotations import annotate, get_annotations
     from ._computing._collections import compute, explain, is_dask_collection, persist, visualize
     from ._binding._dashboard import dashboard
@@ -37,6 +38,7 @@ def __getattr__(name):
 
 
 __version__ = _abi.dk_version().decode()
+_avoid_faulty_allocator()
 _moved.install()
 _submodules.install()
 _wiring.provide_upcalls()

@@ -66,6 +66,18 @@ def test_an_older_package_is_named_and_goes_on_working(package, old):
     assert lines == ["1", message, "3"]
 
 
+def test_a_thread_that_ends_may_import_pyarrow():
+    program = """if True:
+        import threading, cdask
+        def count():
+            import pyarrow
+            print(len(pyarrow.array(["text"] * 100_000)))
+        for _ in range(3):
+            (thread := threading.Thread(target=count)).start()
+            thread.join()"""
+    assert subprocess.check_output([sys.executable, "-c", program], text=True).split() == ["100000"] * 3
+
+
 @pytest.mark.skipif(not IS_INSTALLED, reason="only `make matrix` and the steps like it install the wheel")
 def test_the_wheel_is_what_runs():
     import importlib.metadata

@@ -2,7 +2,10 @@
 from __future__ import annotations
 
 import importlib
+import importlib.util
+import os
 import re
+import sys
 
 OLDEST = {"numpy": "1.26", "pandas": "2.2", "pyarrow": "16.0", "dask": "2025.4", "distributed": "2025.4"}
 
@@ -25,3 +28,11 @@ def require(*packages: str) -> None:
             oldest, found = OLDEST[package], importlib.import_module(package).__version__
             raise ImportError(f"cdask needs {package} {oldest} or newer, but {found} is installed: "
                               f"pip install '{package}>={oldest}'")
+
+
+def avoid_faulty_allocator() -> None:
+    """The default allocator of pyarrow 25.0.0 crashes after the thread that imported pyarrow has ended (apache/arrow#50471), and
+    tasks import it in threads. The version is found without an import, which not every program needs."""
+    spec = None if "pyarrow" in sys.modules else importlib.util.find_spec("pyarrow")
+    if spec and spec.origin and os.path.exists(os.path.dirname(spec.origin) + "-25.0.0.dist-info"):
+        os.environ.setdefault("ARROW_DEFAULT_MEMORY_POOL", "system")
