@@ -122,6 +122,13 @@ def test_a_null_makes_pandas_pass_the_column(last):
         assert isinstance(lazy.apply([len]), dd.DataFrame) and type(lazy.apply({"s": len})) is type(lazy.count())
 
 
+@pytest.mark.parametrize("null", [None, np.nan])
+def test_a_function_that_takes_one_kind_of_null_gets_the_values(null):
+    rows = pd.DataFrame({"lists": pd.Series([[1], [1, 2], null], dtype=object)})
+    funcs = [lambda value: 0 if type(value) is type(null) else len(value)]
+    assert dd.from_pandas(rows, npartitions=2).apply(funcs).compute().to_numpy().tolist() == [[1], [2], [0]]
+
+
 def test_functions_with_rows_read_nothing_early(df):
     def unread(part):
         raise AssertionError
@@ -145,6 +152,15 @@ def test_arguments_reach_the_function(df):
         return pd.Series.nlargest(column, n) * engine + lazy
 
     assert_same(df.apply(top, args=(2,), engine=3, lazy=df.x.max()), ROWS.apply(lambda column: top(column, 2, 3, 4)))
+
+
+@pytest.mark.parametrize("name", ["pure", "dask_key_name", "meta", "enforce_metadata", "align_dataframes", "clear_divisions"])
+@pytest.mark.parametrize("first", [pd.Series.max, lambda column: column.mode().squeeze()])
+def test_keywords_named_like_options_reach_an_aggregate(df, name, first):
+    def scaled(column, **factors):
+        return first(column) * factors[name]
+
+    assert df.x.agg(scaled, **{name: 10}).compute() == first(ROWS.x) * 10
 
 
 def test_aggregates_stay_lazy_dataframes(df):

@@ -10,7 +10,7 @@ import pandas as pd
 
 from ... import _tasks
 from ..._computing._replay import reads_early
-from ...delayed import delayed
+from ...delayed import delayed, make
 from .._support._mixed import as_table
 from ._gather import gathered
 from ._user_meta import is_users, shows_user
@@ -38,6 +38,13 @@ class OneValue:
         return made
 
 
+class PackedOneValue(OneValue):
+    """Gets the arguments packed: delayed() and map_partitions() would keep the keywords that are named like their options."""
+
+    def __call__(self, column: Any, args: tuple, kwargs: dict[str, Any]) -> Any:  # type: ignore[override]
+        return super().__call__(column, *args, **kwargs)
+
+
 def example_of_value(func: Callable, whole: Any, args: tuple, kwargs: dict[str, Any], several: tuple[type, ...]) -> Any:
     """What describes the value that `func` returns for a column. If dummy rows disagree on whether it is one value, the real
     ones decide now, since the class of the call's result depends on it.
@@ -47,7 +54,7 @@ def example_of_value(func: Callable, whole: Any, args: tuple, kwargs: dict[str, 
         return example
     if squeezes(func, column, args, kwargs):
         reads_early()
-        if isinstance(value := delayed(func)(whole, *args, **kwargs).compute(), IN_SCALARS):
+        if isinstance(value := make(func, (whole, *args), kwargs).compute(), IN_SCALARS):
             return pd.Series([value])  # a string alone would be taken for a dtype
     raise NoAggregateError
 

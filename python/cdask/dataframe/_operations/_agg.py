@@ -17,7 +17,7 @@ from .._expression._kinds import RowBase, RowsBase, ScalarBase, SeriesBase
 from .._functions import _fitting
 from .._functions._gather import called_once, gathered, with_all_rows
 from .._functions._meta import as_described, is_scalar_meta
-from .._functions._one_value import WITH_ROWS, NoAggregateError, OneValue, by_pandas_alone, example_of_value
+from .._functions._one_value import WITH_ROWS, NoAggregateError, OneValue, PackedOneValue, by_pandas_alone, example_of_value
 from .._functions._removed_nulls import all_columns
 from .._functions._untyped_results import concatenated, loaded, pickled
 from .._functions._user_meta import is_narrow, is_users, mapped, mapping_of
@@ -58,7 +58,7 @@ def applied(column: Any, func: Any, args: tuple, kwargs: dict[str, Any], spread:
     else:
         whole = gathered("agg", column)
         example = example_of_value(func, whole, args, kwargs, (*WITH_ROWS, *spread))
-        made = called_once(OneValue(func), whole, args, kwargs, example)
+        made = called_once(PackedOneValue(func), whole, (args, kwargs), {}, example)
         made = reduced(made, "first") if isinstance(made, SeriesBase) else made
     if isinstance(made, (RowBase, RowsBase, Delayed)):
         raise NoAggregateError

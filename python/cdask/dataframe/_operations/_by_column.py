@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 import numpy as np
+import pandas as pd
 
 from ... import _tasks
 from ..._computing._replay import reads_early
@@ -58,13 +59,20 @@ def takes_values(rows: Any, funcs: Any, args: tuple, kwargs: dict[str, Any]) -> 
         given = funcs.get(name, []) if isinstance(funcs, dict) else funcs
         for func in itertools.filterfalse(is_method, given if isinstance(given, list) else [given]):
             if not gets_column(column, func, args, kwargs):
-                if not gets_column(column.shift(), func, args, kwargs):
+                if not all(gets_column(one, func, args, kwargs) for one in with_nulls(column)):
                     return True
                 need_nulls.add(place)
     if not need_nulls:
         return False
     reads_early()
     return not rows.iloc[:, sorted(need_nulls)].isna().any().compute().all()
+
+
+def with_nulls(column: Any) -> list[Any]:
+    """Dummy columns, one for each kind of null that the dtype can hold."""
+    if column.dtype != object:
+        return [column.shift()]
+    return [pd.Series([*column, null], dtype=object) for null in (None, np.nan, pd.NA, pd.NaT)]
 
 
 def gets_column(column: Any, func: Callable, args: tuple, kwargs: dict[str, Any]) -> bool:
@@ -106,6 +114,4 @@ def together(made: dict[Any, Any]) -> Any:
 
 def literal(value: Any) -> Any:
     """A value that is known as a Scalar."""
-    import pandas as pd
-
     return reduced(from_pandas(pd.Series([value])), "first")
