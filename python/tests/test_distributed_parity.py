@@ -7,6 +7,7 @@ import importlib
 import logging
 import operator
 import os
+import queue
 import re
 import sys
 import time
@@ -215,11 +216,12 @@ def test_retry(client, tmp_path):
 
 def test_timeout(lib, client):
     """What is not there in time is a TimeoutError, and comes later."""
-    future = client.submit(time.sleep, 0.5, pure=False)
+    future = client.submit(lib.Event.wait, gate := lib.Event("timeout"), pure=False)
     with pytest.raises(lib.TimeoutError):
         future.result(timeout=0.05)
     assert future.status == "pending" and not future.done()
-    assert future.result(timeout="20 s") is None
+    gate.set()
+    assert future.result(timeout="20 s") is True
 
 
 def test_cancel(lib, client):
@@ -324,18 +326,25 @@ def test_wait(lib, client):
     futures = client.map(inc, range(30, 35))
     done, not_done = lib.wait(futures)
     assert done == set(futures) and not_done == set()
-    slow = client.submit(time.sleep, 0.5, pure=False)
+    slow = client.submit(lib.Event.wait, gate := lib.Event("wait"), pure=False)
     done, not_done = lib.wait([slow, futures[0]], return_when="FIRST_COMPLETED")
     assert done == {futures[0]} and not_done == {slow}
     with pytest.raises(lib.TimeoutError):
         lib.wait(slow, timeout=0.01)
     with pytest.raises(NotImplementedError):
         lib.wait(slow, return_when="never")
+    gate.set()
 
 
 def test_as_completed(lib, client):
-    slow, fast = client.submit(time.sleep, 0.3, pure=False), client.submit(inc, 100)
-    assert list(lib.as_completed([slow, fast])) == [fast, slow]
+    gate = lib.Event("as completed")
+    slow, fast = client.submit(lib.Event.wait, gate, pure=False), client.submit(inc, 100)
+    completed = lib.as_completed([slow, fast])
+    assert next(completed) == fast
+    with pytest.raises(lib.TimeoutError):
+        next(lib.as_completed([slow], timeout=0.01))
+    gate.set()
+    assert list(completed) == [slow]
     pairs = list(lib.as_completed(client.map(inc, range(5)), with_results=True))
     assert sorted(result for _, result in pairs) == [1, 2, 3, 4, 5]
     several = lib.as_completed()
@@ -344,8 +353,6 @@ def test_as_completed(lib, client):
     several.add(fast)
     assert several.count() == 4
     assert sorted(future.result() for batch in several.batches() for future in batch) == [1, 2, 3, 101]
-    with pytest.raises(lib.TimeoutError):
-        next(lib.as_completed([client.submit(time.sleep, 0.5, pure=False)], timeout=0.01))
     with pytest.raises(ZeroDivisionError):
         list(lib.as_completed([client.submit(divide, 4, 0)], with_results=True))
     [(_, (kind, problem, _))] = lib.as_completed([client.submit(divide, 5, 0)], with_results=True, raise_errors=False)
@@ -369,6 +376,16 @@ def test_callbacks(lib, client):
     bad.add_done_callback(tell)
     assert called.acquire(timeout=60)
     assert told == [(future.key, "finished")] * 2 + [(bad.key, "error")]
+
+
+def test_a_released_future_is_reported_as_cancelled(lib, client):
+    event, told = lib.Event("released"), queue.SimpleQueue()
+    future = client.submit(lib.Event.wait, event, pure=False)
+    completed = lib.as_completed([future], timeout=60)
+    future.add_done_callback(lambda done: told.put(done.status))
+    future.release()
+    assert list(completed) == [future] and told.get(timeout=60) == "cancelled"
+    event.set()
 
 
 def test_fire_and_forget(lib, client):
@@ -751,7 +768,7 @@ def test_semaphores(lib, client):
 def test_events(lib, client):
     event = lib.Event("e")
     assert not event.is_set() and not event.wait(timeout=0.05)
-    waiting = client.submit(lambda name: __import__("importlib").import_module(name).Event("e").wait(), lib.__name__)
+    waiting = client.submit(lambda name: importlib.import_module(name).Event("e").wait(), lib.__name__)
     event.set()
     assert waiting.result() is True and event.is_set()
     event.clear()
@@ -940,7 +957,7 @@ def test_adapt(lib):
         assert adaptive.state == "stopped"
 
 
-def test_executor(client):
+def test_executor(lib, client):
     """The cluster behind the interface of the standard library's executors."""
     with client.get_executor(retries=1) as executor:
         made = executor.submit(inc, 1)
@@ -950,8 +967,9 @@ def test_executor(client):
             executor.submit(divmod, 1, 0).result(timeout=60)
         with pytest.raises(concurrent.futures.TimeoutError):
             list(executor.map(time.sleep, [1.5], timeout=0.1))
-        slow = executor.submit(time.sleep, 1)
+        slow = executor.submit(lib.Event.wait, gate := lib.Event("executor"))
         assert slow.cancel() and slow.cancelled()
+        gate.set()
     with pytest.raises(RuntimeError, match="cannot schedule new futures after shutdown"):
         executor.submit(inc, 1)
     with pytest.raises(TypeError, match="unsupported arguments to ClientExecutor: .'bogus'."):
@@ -1127,7 +1145,7 @@ def test_asynchronous(name):
             event = lib.Event("b")
             await event.set()
             assert await event.wait()
-            late = client.submit(time.sleep, 0.3, pure=False)
+            late = client.submit(inc, 2, workers=["nobody"], pure=False)
             with pytest.raises(asyncio.TimeoutError):
                 await asyncio.wait_for(late.result(), 0.01)
             if lib is not distributed:

@@ -1,6 +1,7 @@
 """What cdask reads for its own needs gives a function no row twice without a warning, and serves no later computation."""
 import collections
 import gc
+import time
 
 import numpy as np
 import pandas as pd
@@ -9,7 +10,7 @@ import pytest
 import cdask
 import cdask.dataframe as dd
 from cdask._computing._journal import Journal
-from cdask.distributed import Client, Future
+from cdask.distributed import Client, Event, Future, Variable, fire_and_forget
 
 pytestmark = pytest.mark.filterwarnings("error:a type was needed")
 DATA = pd.DataFrame({"id": range(100, 112), "key": [7, 8, 9] * 4, "word": ["a", "b"] * 6})  # dummy rows have smaller ids
@@ -134,6 +135,22 @@ def test_a_future_keeps_early_results_only_while_it_is_pending(note, end):
         for submit in client.compute, lambda df: client.submit(len, df):
             end(future := submit(dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])))
             assert journals() <= before and future.done()
+
+
+def test_a_forgotten_task_keeps_early_results_until_it_is_done(note):
+    before, data = journals(), DATA.astype({"word": object})
+    with small_cluster() as client:
+        df = dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])
+        future = client.submit(lambda rows: Event("go").wait() and Variable("count").set(len(rows)), df)
+        fire_and_forget(future)
+        future.release()
+        del df
+        assert journals() > before
+        Event("go").set()
+        assert Variable("count").get() == len(IDS) and note.ids() == IDS
+        end = time.monotonic() + 60
+        while journals() - before:
+            assert time.monotonic() < end
 
 
 def test_a_missing_column_of_numbers_reads_no_rows(note):

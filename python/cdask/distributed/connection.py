@@ -308,7 +308,7 @@ class Connection:
         if not handle or not client:
             future._tell_done()
             return
-        token = next(self._tokens)
+        future._token = token = next(self._tokens)
         with self._lock:
             self._watched[token] = future
             if self._watcher is None:
@@ -316,6 +316,8 @@ class Connection:
                                                  name="cdask-client")
                 self._watcher.start()
         _abi.dk_future_watch(handle, token)
+        if not future._handle:  # another thread has released it meanwhile
+            self._tell(token)
 
     def _hear(self, client):
         """Calls the callbacks of futures when they are done, until the client is closed."""

@@ -43,6 +43,16 @@ class _Kept(Lazy):
         return kept
 
 
+class _Keeper:
+    """Is watched in place of a released future, and so holds what its task may still ask for until that is done."""
+
+    def __init__(self, handle: FutureHandle | None, needed: tuple) -> None:
+        self._handle, self.needed = handle, needed
+
+    def _tell_done(self) -> None:
+        self._handle, self.needed = None, ()
+
+
 class Future(DaskDelayed):
     """A result on the cluster, which may still have to be computed.
 
@@ -61,6 +71,8 @@ class Future(DaskDelayed):
                  "_restart", "_refusal", "_captured", "_type", "__dict__", "__weakref__")
     __class_getitem__ = classmethod(types.GenericAlias)
     _journals = frozenset()  # of the tasks before it, until it is done
+    _needed: tuple = ()  # see _keep_captured()
+    _token: int | None = None  # with which the client last watched it
 
     def __init__(self, key, client=None):
         client, handle = client or client_for(), _abi.future_p()
@@ -381,6 +393,8 @@ class Future(DaskDelayed):
     def _tell_done(self):
         if self._restart and self._client._handle and not self.done():
             return  # the restart watches it again
+        if self._journals:
+            self._journals = frozenset()
         with self._client._callbacks_lock:
             callbacks, self._callbacks = self._callbacks or [], None
         for callback in callbacks:
@@ -407,7 +421,9 @@ class Future(DaskDelayed):
         """Its task may ask for early results, or for the lazy objects that it has captured, after the program has dropped this
         future."""
         if (journals := self._needed_journals()) or self._captured and not self.done():
-            self.add_done_callback(lambda _, kept=(self._captured, journals): None)
+            is_first, self._needed = not self._needed, (self._captured, journals)
+            if is_first:
+                self.add_done_callback(lambda future: setattr(future, "_needed", ()))
 
     def _as_lazy(self):
         """What stands for the future among the arguments of a delayed call."""
@@ -430,15 +446,21 @@ class Future(DaskDelayed):
         return "cdask-future", self.key
 
     def release(self):
-        """Releases the result. The cluster may delete it if no other future has the same key.
+        """Releases the result. The cluster may delete it if no other future has the same key. The future then counts as
+        cancelled, also for its callbacks and for :class:`as_completed`.
 
         Returns
         -------
         None
         """
+        keeper = _Keeper(self._handle, self._needed) if self._needed else None
         self._handle = self._for_dask = self._restart = self._captured = None
         if self._journals:
             self._journals = frozenset()
+        if self._token:
+            self._client._tell(self._token)  # the library reports nothing of a freed handle
+        if keeper:
+            self._client._watch(keeper)
 
     def __reduce__(self):
         return _unpickled, (self.key,)
