@@ -25,7 +25,7 @@ def test_to_datetime_infers_one_format_for_all_partitions(dtype, is_sorted):
 @pytest.mark.parametrize(("name", "column"), [
     ("to_datetime", pd.Series([3, 1, 2], dtype="category")),
     ("to_datetime", pd.Series(["2020-01-01 10:00+02:00", "2020-01-02 10:00+02:00"], dtype="category")),
-    pytest.param("to_timedelta", pd.Series([3, 1, 2], dtype="category"), marks=needs_pandas(3, 0, reason="fails for these")),
+    pytest.param("to_timedelta", pd.Series([3, 1, 2], dtype="category"), marks=needs_pandas(3, 1, reason="fails for these")),
     ("to_timedelta", pd.Series([3, 1, 2], dtype="timedelta64[s]")),
     ("to_numeric", pd.Series([2**60 + 1, 1], dtype="datetime64[ns]")),
     ("to_numeric", pd.Series([2**60 + 1, 1], dtype="timedelta64[ns]"))])

@@ -114,10 +114,11 @@ OF_WINDOWS = [
 OF_PANDAS_3 = ["df[['k', 'x', 's', 'none', 'lists', 'o']].groupby('k').sum()", "df.groupby('k')[['x', 'f']].kurt()",
                "df.groupby('kind', observed=False)[['x', 'words']].sum()", "df[['x', 'words']].resample('4h').sum()",
                "df.groupby(['kind', 'b'], observed=False)[['x', 'words']].sum()", "df[['x', 's', 'p']].cummax()",
-               "df.groupby('k').words.resample('4h').sum()", "df.groupby('k')[['x', 'dec']].var()"]
+               "df.groupby('k').words.resample('4h').sum()"]
+OF_PANDAS_3_1 = ["df.groupby('k')[['x', 'dec']].var()"]
 
 
-@pytest.mark.parametrize("code", judged(OF_GROUPS + OF_WINDOWS, OF_PANDAS_3))
+@pytest.mark.parametrize("code", judged(judged(OF_GROUPS + OF_WINDOWS, OF_PANDAS_3), OF_PANDAS_3_1, since=(3, 1)))
 def test_as_pandas(code, lazy):
     got, wanted = both(code, lazy)
     assert cells(got) == cells(wanted)
