@@ -153,6 +153,16 @@ def test_a_forgotten_task_keeps_early_results_until_it_is_done(note):
             assert time.monotonic() < end
 
 
+def test_a_released_argument_of_a_dropped_call_is_not_wanted(note):
+    data = DATA.astype({"word": object})
+    with small_cluster() as client:
+        df = dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])
+        future = client.submit(len, df, key="job", workers=["nobody"])
+        cdask.delayed(str)(future)
+        future.release()
+        assert client.submit(str, "new", key="job").result(timeout=60) == "new"
+
+
 def test_a_missing_column_of_numbers_reads_no_rows(note):
     df = dd.from_pandas(DATA, 3)
     numbers = df.map_partitions(lambda part: note(part).id, meta=("id", object))

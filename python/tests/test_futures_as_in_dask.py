@@ -2,6 +2,7 @@
 import asyncio
 import concurrent.futures
 import operator
+import threading
 
 import pytest
 
@@ -99,10 +100,20 @@ def test_futures_in_graphs_of_dasks(client):
     assert bag.persist().map(operator.sub, client.scatter(10)).compute() == [-9, -8]
 
 
-def test_a_key_that_is_used_again_gets_no_earlier_result(client):
-    for number in range(500):
-        first = client.submit(abs, number, key="again")
-        first.result()
-        second = client.submit(abs, number, key="again")  # the scheduler reports on the key once more
-        assert second.result() == number
-        del first, second
+def test_a_key_that_is_used_again_gets_no_earlier_result():
+    """The worker has its own process: free-threaded Python frees the variables of a thread late if another one profiles it."""
+    with Client(n_workers=1, threads_per_worker=2, dashboard_address=None, set_as_default=False) as client:
+        for number in range(500):
+            first = client.submit(abs, number, key="again")
+            first.result()
+            second = client.submit(abs, number, key="again")  # the scheduler reports on the key once more
+            assert second.result() == number
+            del first, second
+
+
+def test_a_finalizer_may_release_a_future_while_the_client_holds_its_locks(client):
+    pending, told = client.submit(abs, 1, workers=["nobody"], pure=False), threading.Event()
+    pending.add_done_callback(lambda _: told.set())
+    with client._lock, client._callbacks_lock:
+        pending.release()
+    assert told.wait(60)

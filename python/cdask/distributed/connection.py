@@ -2,6 +2,7 @@
 
 Source: distributed.client.Client.
 """
+import _thread
 import asyncio
 import concurrent.futures
 import contextlib
@@ -318,6 +319,20 @@ class Connection:
         _abi.dk_future_watch(handle, token)
         if not future._handle:  # another thread has released it meanwhile
             self._tell(token)
+
+    def _stop_watching(self, future, keeper):
+        """Calls the callbacks of a released future, since the library reports nothing of a freed handle. Finalizers and signal
+        handlers release futures, too, so this thread takes no lock."""
+        token, future._token = future._token, None
+        if not self._handle:
+            return  # _hear() calls them at its end
+        if self._watched.pop(token, None) is not None and keeper:
+            self._watched[token] = keeper
+            if keeper.handle and _abi.dk_future_state(keeper.handle) != _abi.DK_FUTURE_PENDING:
+                self._watched.pop(token, None)  # the report may have come in between
+        if future._callbacks:
+            with contextlib.suppress(RuntimeError):  # the interpreter is ending
+                _thread.start_new_thread(future._tell_done, ())
 
     def _hear(self, client):
         """Calls the callbacks of futures when they are done, until the client is closed."""

@@ -44,13 +44,14 @@ class _Kept(Lazy):
 
 
 class _Keeper:
-    """Is watched in place of a released future, and so holds what its task may still ask for until that is done."""
+    """Is watched in place of a released future, and holds what its task may still ask for. A handle keeps the task wanted, so
+    it has one only after fire_and_forget(). Without one it stays until the client closes."""
 
     def __init__(self, handle: FutureHandle | None, needed: tuple) -> None:
-        self._handle, self.needed = handle, needed
+        self.handle, self.needed = handle, needed
 
     def _tell_done(self) -> None:
-        self._handle, self.needed = None, ()
+        self.handle, self.needed = None, ()
 
 
 class Future(DaskDelayed):
@@ -72,6 +73,7 @@ class Future(DaskDelayed):
     __class_getitem__ = classmethod(types.GenericAlias)
     _journals = frozenset()  # of the tasks before it, until it is done
     _needed: tuple = ()  # see _keep_captured()
+    _is_forgotten = False  # by fire_and_forget()
     _token: int | None = None  # with which the client last watched it
 
     def __init__(self, key, client=None):
@@ -453,14 +455,12 @@ class Future(DaskDelayed):
         -------
         None
         """
-        keeper = _Keeper(self._handle, self._needed) if self._needed else None
+        keeper = _Keeper(self._handle if self._is_forgotten else None, self._needed) if self._needed else None
         self._handle = self._for_dask = self._restart = self._captured = None
         if self._journals:
             self._journals = frozenset()
         if self._token:
-            self._client._tell(self._token)  # the library reports nothing of a freed handle
-        if keeper:
-            self._client._watch(keeper)
+            self._client._stop_watching(self, keeper)
 
     def __reduce__(self):
         return _unpickled, (self.key,)

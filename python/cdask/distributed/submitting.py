@@ -492,6 +492,7 @@ def fire_and_forget(obj):
     """
     for future in futures_of(obj):
         call(_abi.dk_client_fire_and_forget, future.client._open(), handle_of(future))
+        future._is_forgotten = True
         future._keep_captured()
 
 
