@@ -154,13 +154,21 @@ def test_arguments_reach_the_function(df):
     assert_same(df.apply(top, args=(2,), engine=3, lazy=df.x.max()), ROWS.apply(lambda column: top(column, 2, 3, 4)))
 
 
-@pytest.mark.parametrize("name", ["pure", "dask_key_name", "meta", "enforce_metadata", "align_dataframes", "clear_divisions"])
+@pytest.mark.parametrize("name", ["pure", "dask_key_name", "meta", "enforce_metadata", "clear_divisions", "partition_info"])
 @pytest.mark.parametrize("first", [pd.Series.max, lambda column: column.mode().squeeze()])
 def test_keywords_named_like_options_reach_an_aggregate(df, name, first):
     def scaled(column, **factors):
         return first(column) * factors[name]
 
     assert df.x.agg(scaled, **{name: 10}).compute() == first(ROWS.x) * 10
+
+
+def test_an_aggregate_gets_all_rows_of_a_lazy_argument(df):
+    def weighted(column, weights, partition_info=None):
+        return (column * weights).sum()
+
+    assert df.x.agg(weighted, weights=df.x).compute() == df.x.agg(weighted, 0, df.x).compute() == 25
+    assert_same(df.agg(weighted, weights=df.x), ROWS.agg(weighted, weights=ROWS.x))
 
 
 def test_aggregates_stay_lazy_dataframes(df):

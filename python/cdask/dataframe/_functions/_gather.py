@@ -7,11 +7,12 @@ from typing import Any
 
 import pandas as pd
 
-from ... import _abi
+from ... import _abi, _tasks
 from ..._binding._warnings import advise
 from ..._conversion import _arrow
 from ..._conversion._pandas_schema import PandasSchema
-from ...delayed import delayed
+from ...delayed import collect, delayed
+from .._expression._kinds import RowsBase
 from .._support._mixed import Mixed
 from ._meta import as_meta
 
@@ -34,6 +35,13 @@ def whole(lazy: Any, npartitions: int) -> Any:
     return type(lazy)(_abi.dk_partitions(joined._frame, (ctypes.c_int32 * npartitions)(), npartitions))
 
 
+def in_one_partition(arguments: Any) -> Any:
+    """map_partitions() would call a function once for each partition of a lazy argument."""
+    lazies: list[Any] = []
+    collected = collect(arguments, lazies, lambda one: isinstance(one, RowsBase) and one.npartitions > 1)
+    return _tasks.filled(collected, [one.repartition(npartitions=1) for one in lazies]) if lazies else arguments
+
+
 def with_all_rows(function: Callable, rows: Any, *args: Any, **kwargs: Any) -> Any:
     """function(rows, ...), called once with all rows. If a column of the result would have values of several types, the result
     is a delayed object, which is computed to a pandas object, too."""
@@ -43,6 +51,7 @@ def with_all_rows(function: Callable, rows: Any, *args: Any, **kwargs: Any) -> A
 
 def called_once(function: Callable, whole: Any, args: tuple, kwargs: dict[str, Any], example: Any) -> Any:
     """The same for rows in one partition. `example` is the result for dummy rows."""
+    args, kwargs = in_one_partition((args, kwargs))
     try:
         meta = as_meta(example)
         _abi.dk_table_unref(_arrow.table(PandasSchema.of_example(meta, {}).encode(meta)))

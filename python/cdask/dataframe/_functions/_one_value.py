@@ -41,6 +41,10 @@ class OneValue:
 class PackedOneValue(OneValue):
     """Gets the arguments packed: delayed() and map_partitions() would keep the keywords that are named like their options."""
 
+    def __init__(self, func: Callable) -> None:
+        super().__init__(func)
+        del self.__dict__["__wrapped__"]  # it has other parameters than `func`
+
     def __call__(self, column: Any, args: tuple, kwargs: dict[str, Any]) -> Any:  # type: ignore[override]
         return super().__call__(column, *args, **kwargs)
 
