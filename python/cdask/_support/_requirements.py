@@ -33,6 +33,9 @@ def require(*packages: str) -> None:
 def avoid_faulty_allocator() -> None:
     """The default allocator of pyarrow 25.0.0 crashes after the thread that imported pyarrow has ended (apache/arrow#50471), and
     tasks import it in threads. The version is found without an import, which not every program needs."""
-    spec = None if "pyarrow" in sys.modules else importlib.util.find_spec("pyarrow")
+    try:
+        spec = None if "pyarrow" in sys.modules else importlib.util.find_spec("pyarrow")
+    except ImportError:  # an import hook hides it
+        return
     if spec and spec.origin and os.path.exists(os.path.dirname(spec.origin) + "-25.0.0.dist-info"):
         os.environ.setdefault("ARROW_DEFAULT_MEMORY_POOL", "system")
