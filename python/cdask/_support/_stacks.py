@@ -16,13 +16,12 @@ def stacks_of(threads: Iterable[int]) -> list[str]:
 
     The fields of a line are an identifier, the function's name, its file, and the number and text of the line.
     """
-    current = sys._current_frames()
+    # The frames of other threads are dropped at once: they would keep what the program deletes meanwhile, such as a future.
+    frames = list(map(sys._current_frames().get, threads))
     try:
-        return ["\n".join(map(_line_of, _calls_of(current.get(thread)))) for thread in threads]
+        return ["\n".join(map(_line_of, _calls_of(frame))) for frame in frames]
     finally:
-        # This call is among them: as a cycle, they would all stay, with what their functions hold, until somebody collects
-        # garbage.
-        current.clear()
+        frames.clear()  # if this call is among them, they are a cycle
 
 
 def _calls_of(frame: FrameType | None) -> list[FrameType]:
