@@ -32,6 +32,7 @@ _dask_memory.time = type("Clock", (), {"now": 0, "monotonic": lambda self: self.
 with distributed.Client(processes=False, n_workers=1, threads_per_worker=1, memory_limit=sys.argv[1], host="127.0.0.1",
                         protocol="tcp://", dashboard_address="127.0.0.1:0", scheduler_kwargs={"dashboard": False}) as client:
     assert rows.head(1).x[0] == 1
+    _dask_memory.give_back()  # what the preparations have freed
     freed = fill_and_free()
     busy = megabytes()
     _dask_memory.time.now = 60

@@ -122,9 +122,12 @@ def test_a_cluster_of_dask_inside_the_process_warns():
 @pytest.mark.parametrize("scheduler", ["sync", "threads", "processes", "cluster"])
 def test_each_scheduler_warns_once(scheduler):
     df = joined().fillna(0)
-    is_cluster = scheduler == "cluster"
-    with Client(n_workers=2, dashboard_address=None) if is_cluster else contextlib.nullcontext(scheduler) as chosen:
-        with warns_of("fee", "price"):
-            df.map_partitions(lambda part: part.astype("int64"), meta=df).compute(scheduler=chosen)
-        with warns_of():
-            through_function(sales().persist(scheduler=chosen).dropna().persist(scheduler=chosen), scheduler=chosen)
+
+    def opened():
+        """In free-threaded Python, the threads of a client have the warning filters with which it was opened."""
+        return Client(n_workers=2, dashboard_address=None) if scheduler == "cluster" else contextlib.nullcontext(scheduler)
+
+    with warns_of("fee", "price"), opened() as chosen:
+        df.map_partitions(lambda part: part.astype("int64"), meta=df).compute(scheduler=chosen)
+    with warns_of(), opened() as chosen:
+        through_function(sales().persist(scheduler=chosen).dropna().persist(scheduler=chosen), scheduler=chosen)
