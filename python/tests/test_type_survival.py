@@ -174,7 +174,7 @@ def test_a_series_without_a_name_continues_column_0():
     assert dd.concat([column, column.to_frame()]).compute().to_dict("list") == {0: [1, 2, 1, 2]}
 
 
-@needs_pandas(3, 0, reason="selects no column by an Arrow dtype")
+@needs_pandas(3, 1, reason="selects no column by an Arrow dtype")
 def test_select_dtypes_finds_arrow_types():
     df = dd.from_pandas(pd.DataFrame({"a": pd.array([1], "int64[pyarrow]"), "b": pd.array([1], "Int64")}), 1)
     assert list(df.select_dtypes("int64[pyarrow]").columns) == ["a"]
