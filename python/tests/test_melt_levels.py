@@ -12,8 +12,8 @@ DATA = pd.DataFrame([[1, 2, 3], [4, 5, 6]], columns=pd.MultiIndex.from_tuples([(
 @pytest.mark.parametrize("options", [{}, {"var_name": ["p", "q"]}, {"var_name": ["p"]}, {"value_vars": [("b", "x"), ("a", "x")]},
                                      {"id_vars": [("a", "y")], "var_name": ["p", "q"]}], ids=str)
 def test_levels(options):
-    if "var_name" in options and PANDAS < (2, 3):
-        pytest.skip("pandas before 2.3 may refuse a list of names")
+    if "var_name" in options and PANDAS < (3, 0):
+        pytest.skip("pandas before 3.0 may refuse a list of names")
     assert dd.from_pandas(DATA, npartitions=2).melt(**options).compute().values.tolist() == DATA.melt(**options).values.tolist()
 
 

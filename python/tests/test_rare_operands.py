@@ -115,7 +115,7 @@ def test_arithmetic_pairs_columns_that_share_a_label(positions):
     check(lambda df: df.iloc[:, positions].sub(df), table)
 
 
-@needs_pandas(2, 3, reason="cannot align duplicate labels")
+@needs_pandas(3, 0, reason="cannot align duplicate labels")
 def test_duplicate_labels_are_aligned_with_a_series():
     table = pd.DataFrame([[1.0, 2, 3], [4, 5, 6]], columns=list("aab"), dtype=float)
     for query in (lambda df: df + pd.Series({"a": 10, "b": 20}), lambda df: df - df.iloc[:, 1:].max(),

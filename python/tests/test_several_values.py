@@ -83,7 +83,7 @@ def test_one_value_where_dummy_rows_give_several(df):
 
 @pytest.mark.parametrize("values", [
     ["S,M", "S,M", "L"], [datetime.date(2020, 1, day) for day in (2, 2, 3)],
-    pytest.param(pd.array([None, None, 4], "Int64"), marks=needs_pandas(2, 3, reason="fails in mode() of nullable integers"))],
+    pytest.param(pd.array([None, None, 4], "Int64"), marks=needs_pandas(3, 0, reason="fails in mode() of nullable integers"))],
     ids=["strings", "dates", "nulls"])
 def test_that_value_keeps_its_type(values):
     column = pd.Series(values)

@@ -154,7 +154,7 @@ def test_far_times(url, engine, kind, far):
     assert len(dd.read_sql_table(name, url, "t", npartitions=2).compute()) == 9
 
 
-@needs_pandas(3, reason="before, it parses timestamps to nanoseconds")
+@needs_pandas(3, 0, reason="parses timestamps to nanoseconds")
 def test_far_times_that_pandas_parses(url, engine):
     name = created(engine, "id INTEGER, t TEXT", [(i, "'2020-01-01'" if i < 7 else "'9999-12-31'") for i in range(8)])
     assert dd.read_sql_table(name, url, "id", parse_dates=["t"]).t.max().compute() == pd.Timestamp("9999-12-31")
