@@ -2,6 +2,7 @@
 import asyncio
 import concurrent.futures
 import operator
+import sysconfig
 import threading
 
 import pytest
@@ -101,8 +102,9 @@ def test_futures_in_graphs_of_dasks(client):
 
 
 def test_a_key_that_is_used_again_gets_no_earlier_result():
-    """The worker has its own process: free-threaded Python frees the variables of a thread late if another one profiles it."""
-    with Client(n_workers=1, threads_per_worker=2, dashboard_address=None, set_as_default=False) as client:
+    """Free-threaded Python frees the variables of a thread late if another one profiles it, so there the worker is a process."""
+    processes = bool(sysconfig.get_config_var("Py_GIL_DISABLED"))
+    with Client(n_workers=1, threads_per_worker=2, processes=processes, dashboard_address=None, set_as_default=False) as client:
         for number in range(500):
             first = client.submit(abs, number, key="again")
             first.result()

@@ -4,7 +4,7 @@ import datetime
 import numpy as np
 import pandas as pd
 import pytest
-from versions import needs_pandas
+from versions import PANDAS, needs_pandas
 
 import cdask.dataframe as dd
 
@@ -134,7 +134,8 @@ def test_functions_with_rows_read_nothing_early(df):
         raise AssertionError
 
     rows = df.map_partitions(unread, meta=ROWS.iloc[:0])
-    for function in FUNCTIONS["lazy counts"], np.sqrt, lambda column: column[column > 5]:
+    unbound = [pd.Series.value_counts] if PANDAS >= (3, 0) else []  # with pandas 2, apply() of it computes the lazy column
+    for function in *unbound, pd.Series.cumsum, FUNCTIONS["lazy counts"], np.sqrt, lambda column: column[column > 5]:
         for call in CALLS.values():
             made = call(rows, function)
             with pytest.raises(AssertionError):

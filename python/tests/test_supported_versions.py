@@ -66,6 +66,19 @@ def test_an_older_package_is_named_and_goes_on_working(package, old):
     assert lines == ["1", message, "3"]
 
 
+def test_an_import_hook_may_hide_pyarrow():
+    program = """if True:
+        import sys
+        class Hiding:
+            def find_spec(self, name, *_):
+                if name == "pyarrow":
+                    raise ModuleNotFoundError(name)
+        sys.meta_path.insert(0, Hiding())
+        import cdask
+        print(cdask.delayed(abs)(-1).compute())"""
+    assert subprocess.check_output([sys.executable, "-c", program], text=True).split() == ["1"]
+
+
 def test_a_thread_that_ends_may_import_pyarrow():
     program = """if True:
         import threading, cdask
