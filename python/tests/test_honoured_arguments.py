@@ -126,6 +126,20 @@ def test_strings_are_joined_as_asked():
     assert strings.str.cat(strings[lazy().x > 10], "-", join="inner").compute().tolist() == ["11.0-11.0", "16.0-16.0"]
 
 
+WORDS = DATA.assign(s=list("abcdef"), t=["u", "v", None, "x", "y", "z"])
+OTHERS = {"series": lambda df: df.t[df.x > 2], "list": lambda df: [df.t[df.x > 2], df.s], "frame": lambda df: df[df.x > 2][["t"]],
+          "categories": lambda df: df.t[df.x > 2].astype("category")}
+
+
+@pytest.mark.parametrize("index", [DATA.index, pd.RangeIndex(6), pd.Index(list("klmnop"))], ids=["times", "numbers", "strings"])
+@pytest.mark.parametrize("join", ["inner", "outer", "right"])
+@pytest.mark.parametrize("others", OTHERS.values(), ids=OTHERS)
+def test_strings_are_joined_with_other_lazy_rows(others, join, index):
+    rows = WORDS.set_axis(index)
+    got, expected = (df.s[df.x < 16].str.cat(others(df), "-", "?", join) for df in (lazy(rows), rows))
+    assert list(got.compute().items()) == list(expected.items())
+
+
 WITH_EMPTY_BIN = DATA.set_axis(DATA.index + pd.to_timedelta([0, 0, 0, 2, 2, 2], "D")).rename_axis("t")
 BINS = {"frame": lambda df, keys: df.resample("D", group_keys=keys),
         "series": lambda df, keys: df.x.resample("D", group_keys=keys),

@@ -35,18 +35,24 @@ def whole(lazy: Any, npartitions: int) -> Any:
     return type(lazy)(_abi.dk_partitions(joined._frame, (ctypes.c_int32 * npartitions)(), npartitions))
 
 
+def with_rows_replaced(arguments: Any, replacement: Callable[[Any], Any]) -> Any:
+    """The arguments with replacement(rows) for each lazy series or frame among them, at any depth."""
+    lazies: list[Any] = []
+    collected = collect(arguments, lazies, lambda one: isinstance(one, RowsBase))
+    return _tasks.filled(collected, [replacement(one) for one in lazies]) if lazies else arguments
+
+
 def in_one_partition(arguments: Any) -> Any:
     """map_partitions() would call a function once for each partition of a lazy argument."""
-    lazies: list[Any] = []
-    collected = collect(arguments, lazies, lambda one: isinstance(one, RowsBase) and one.npartitions > 1)
-    return _tasks.filled(collected, [one.repartition(npartitions=1) for one in lazies]) if lazies else arguments
+    return with_rows_replaced(arguments, lambda rows: rows.repartition(npartitions=1) if rows.npartitions > 1 else rows)
 
 
 def with_all_rows(function: Callable, rows: Any, *args: Any, **kwargs: Any) -> Any:
     """function(rows, ...), called once with all rows. If a column of the result would have values of several types, the result
     is a delayed object, which is computed to a pandas object, too."""
     whole = rows.repartition(npartitions=1)
-    return called_once(function, whole, args, kwargs, function(rows._example(), *args, **kwargs))
+    dummy_args, dummy_kwargs = with_rows_replaced((args, kwargs), lambda one: one._example())
+    return called_once(function, whole, args, kwargs, function(rows._example(), *dummy_args, **dummy_kwargs))
 
 
 def called_once(function: Callable, whole: Any, args: tuple, kwargs: dict[str, Any], example: Any) -> Any:
