@@ -157,8 +157,8 @@ class Future(DaskDelayed):
             return None
         if restart is None:
             state = self._state()
-            if self._journals and state != "pending":
-                self._journals = frozenset()
+            if state != "pending":
+                self._drop_journals()
             return state
         with restart.replacing:
             if self._restart is restart:
@@ -395,8 +395,7 @@ class Future(DaskDelayed):
     def _tell_done(self):
         if self._restart and self._client._handle and not self.done():
             return  # the restart watches it again
-        if self._journals:
-            self._journals = frozenset()
+        self._drop_journals()
         with self._client._callbacks_lock:
             callbacks, self._callbacks = self._callbacks or [], None
         for callback in callbacks:
@@ -411,6 +410,10 @@ class Future(DaskDelayed):
         if _abi.dk_future_kept(handle_of(self), ctypes.byref(value)):
             raise MemoryError
         return value
+
+    def _drop_journals(self) -> None:
+        if self._journals:  # most futures have none, and an assignment would give each a __dict__
+            self._journals = frozenset()
 
     def _needed_journals(self) -> frozenset:
         """Those with early results that its task or the tasks before it may still claim."""
@@ -457,8 +460,7 @@ class Future(DaskDelayed):
         """
         keeper = _Keeper(self._handle if self._is_forgotten else None, self._needed) if self._needed else None
         self._handle = self._for_dask = self._restart = self._captured = None
-        if self._journals:
-            self._journals = frozenset()
+        self._drop_journals()
         if self._token:
             self._client._stop_watching(self, keeper)
 

@@ -73,6 +73,5 @@ def gathered(client, futures, timeout=None, direct=None):
             del problem  # its traceback has this frame, and so the futures
     things = _values.taken(values)
     for future in futures:
-        if future._journals:
-            future._journals = frozenset()
+        future._drop_journals()
     return [future._finish(thing) if future._finish else thing for future, thing in zip(futures, things)]
