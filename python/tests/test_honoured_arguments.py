@@ -140,6 +140,12 @@ def test_strings_are_joined_with_other_lazy_rows(others, join, index):
     assert list(got.compute().items()) == list(expected.items())
 
 
+@pytest.mark.filterwarnings("ignore::UserWarning")
+def test_a_listed_function_looks_up_a_row_of_its_lazy_argument():
+    assert_as_pandas(lambda df: df.k.apply([lambda column, other: column + other.loc[4]], other=df.x, by_row=False),
+                     DATA.reset_index(drop=True))
+
+
 WITH_EMPTY_BIN = DATA.set_axis(DATA.index + pd.to_timedelta([0, 0, 0, 2, 2, 2], "D")).rename_axis("t")
 BINS = {"frame": lambda df, keys: df.resample("D", group_keys=keys),
         "series": lambda df, keys: df.x.resample("D", group_keys=keys),

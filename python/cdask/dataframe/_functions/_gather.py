@@ -51,8 +51,7 @@ def with_all_rows(function: Callable, rows: Any, *args: Any, **kwargs: Any) -> A
     """function(rows, ...), called once with all rows. If a column of the result would have values of several types, the result
     is a delayed object, which is computed to a pandas object, too."""
     whole = rows.repartition(npartitions=1)
-    dummy_args, dummy_kwargs = with_rows_replaced((args, kwargs), lambda one: one._example())
-    return called_once(function, whole, args, kwargs, function(rows._example(), *dummy_args, **dummy_kwargs))
+    return called_once(function, whole, args, kwargs, function(rows._example(), *args, **kwargs))
 
 
 def called_once(function: Callable, whole: Any, args: tuple, kwargs: dict[str, Any], example: Any) -> Any:

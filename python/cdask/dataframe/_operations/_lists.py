@@ -316,7 +316,9 @@ class Cutting:
             frames = (_abi.dk_frame * (len(texts) + 1))(separator._frame, *(one._frame for one in texts))
             return type(series)(_abi.dk_call(b"str.join", frames, len(frames))).rename(series.name)
         if join not in ("left", None) and not all(isinstance(one, type(series)) and is_beside(series, one) for one in texts):
-            return _gather.with_all_rows(Method("str", "cat"), series, others, sep=sep, na_rep=na_rep, join=join)
+            method, options = Method("str", "cat"), {"sep": sep, "na_rep": na_rep, "join": join}
+            example = method(series._example(), _gather.with_rows_replaced(others, lambda one: one._example()), **options)
+            return _gather.called_once(method, series.repartition(npartitions=1), (others,), options, example)
         return on_partitions("str.cat", series, others, sep=sep, na_rep=na_rep)
 
 
