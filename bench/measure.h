@@ -31,12 +31,12 @@ struct measure_time {
 
 static inline struct measure_time measure_since(struct measure_time start)
 {
-    struct rusage usage = {0};
+    struct rusage usage; /* C++ warns of {0}, and C11 has no {} */
+    long page_faults = getrusage(RUSAGE_SELF, &usage) ? 0 : usage.ru_minflt;
 
-    getrusage(RUSAGE_SELF, &usage);
     return (struct measure_time){measure_now() - start.seconds,
                                  measure_read(CLOCK_PROCESS_CPUTIME_ID) - start.cpu_seconds,
-                                 usage.ru_minflt - start.page_faults};
+                                 page_faults - start.page_faults};
 }
 
 static inline struct measure_time measure_begin(void)
