@@ -140,3 +140,13 @@ class TestOnCluster:
             future = client.compute((df.persist() * 9).astype("int8").groupby("k").id.max())
         assert entries[-1].is_whole
         assert_same(future.result(), (df * 9).astype("int8").groupby("k").id.max().compute())
+
+    def test_persisted_rows_that_the_scheduler_has_not_heard_of_yet(self, client, folder, monkeypatch):
+        df, messages = built("df[['k', 'id']]", folder), []
+        with accelerated() as entries, monkeypatch.context() as patch:
+            patch.setattr(client, "_send_to_scheduler", messages.append)
+            future = client.compute(df.persist().groupby("k").id.min())
+        for message in messages:
+            client._send_to_scheduler(message)
+        assert entries[-1].is_whole, entries[-1].reasons
+        assert_same(future.result(), df.groupby("k").id.min().compute())

@@ -65,12 +65,19 @@ def timeseries(translator: Translator, node: Any) -> Native:
     return of_calls([delayed(functools.partial(task))() for task in tasks_of(node)], node._meta)
 
 
+def may_be_large(futures: Sequence[Any]) -> bool:
+    """The scheduler is not asked about pending futures: the question can overtake their graph, which has another connection."""
+    if any(future.status == "pending" for future in futures):
+        return True
+    sizes = futures[0].client.nbytes([future.key for future in futures], summary=False).values()
+    return bool(min(sizes) < 0 or max(sizes) >= CLUSTER_NBYTES_MIN)
+
+
 @rule("io.io", "FromGraph")
 def persisted(translator: Translator, node: Any) -> Native:
     parts, columns = [node.layer[key] for key in node.operand("keys")], translator.columns_used(node)
     if all(type(part) in (pd.DataFrame, pd.Series) for part in parts):
         return of_parts([pruned(part, columns) for part in parts])
     need(node._name in _metas and all(isinstance(part, TaskRef) for part in parts), "only running it shows its dtypes")
-    sizes = parts[0].client.nbytes([part.key for part in parts], summary=False).values()
-    need(min(sizes) < 0 or max(sizes) >= CLUSTER_NBYTES_MIN, "its partitions are too small to pay for more tasks on a cluster")
+    need(may_be_large(parts), "its partitions are too small to pay for more tasks on a cluster")
     return of_calls([delayed(pruned)(part, columns) for part in parts], pruned(_metas[node._name], columns))
