@@ -138,10 +138,16 @@ def test_a_future_keeps_early_results_only_while_it_is_pending(note, end):
 
 
 def test_a_forgotten_task_keeps_early_results_until_it_is_done(note):
+    def held_back(part):
+        """Once all partitions are done, no early result is needed."""
+        if IDS[-1] in part.id.tolist():
+            Event("go").wait()
+        return note(part)
+
     before, data = journals(), DATA.astype({"word": object})
     with small_cluster() as client:
-        df = dd.from_pandas(data, 3).map_partitions(note, meta=data[:0])
-        future = client.submit(lambda rows: Event("go").wait() and Variable("count").set(len(rows)), df)
+        df = dd.from_pandas(data, 3).map_partitions(held_back, meta=data[:0])
+        future = client.submit(lambda rows: Variable("count").set(len(rows)), df)
         fire_and_forget(future)
         future.release()
         del df
