@@ -29,14 +29,17 @@ enum entry {
     UNSEEN_NULLS, /* for each column: whether it is NULLS_UNSEEN */
     INTEGER_KEYS, /* for each column: whether it is one */
     LINEAGE,      /* for each column: its lineage_mark */
+    NUMBERING,    /* of an index that restarts: the members of its struct numbering */
     AXES,         /* one for each dk_axis_property */
     NENTRIES = AXES + NAXIS_PROPERTIES
 };
 static const char *const entries[NENTRIES] = {
-    "is_frame",      "index_type",    "index_name",   "numbered",       "is_reduced",
-    "names",         "types",         "first_pieces", "versions",       "index_is_positional",
-    "had_nulls",     "field_bounds",  "unseen_nulls", "integer_keys",   "lineage",
-    "columns_names", "columns_dtype", "index_dtype",  "index_frequency"};
+    "is_frame",  "index_type",    "index_name",    "numbered",     "is_reduced",
+    "names",     "types",         "first_pieces",  "versions",     "index_is_positional",
+    "had_nulls", "field_bounds",  "unseen_nulls",  "integer_keys", "lineage",
+    "numbering", "columns_names", "columns_dtype", "index_dtype",  "index_frequency"};
+
+#define NUMBERING_NMEMBERS 5
 
 /* ---- describing ---- */
 
@@ -118,6 +121,20 @@ static dk_status list_versions(dk_frame frame, dk_value *out)
     return status;
 }
 
+static dk_status describe_numbering(dk_frame frame, dk_value *out)
+{
+    const struct rowset *rows = frame.expression->rows;
+    struct numbering numbering;
+    DK_TRY(numbering_of_results(frame.dk->memory, rows, rows->npartitions, &numbering));
+    if (numbering.kind == NUMBERING_NONE)
+        return DK_OK;
+    const dk_value members[NUMBERING_NMEMBERS] = {
+        dk_value_int(numbering.kind), dk_value_int((int64_t)numbering.origin.hi),
+        dk_value_int((int64_t)numbering.origin.lo), dk_value_int(numbering.is_of_one_partition),
+        dk_value_int(numbering.has_copies)};
+    return dk_value_list(frame.dk, members, NUMBERING_NMEMBERS, out);
+}
+
 static dk_status describe_index(dk_frame frame, dk_value *out)
 {
     struct text scratch;
@@ -141,6 +158,7 @@ static dk_status describe(dk_frame frame, dk_value *values)
     for (int i = 0; i < NAXIS_PROPERTIES; i++)
         DK_TRY(text_or_null(frame.dk, expression->axes[i], &values[AXES + i]));
     DK_TRY(describe_index(frame, &values[INDEX_NAME]));
+    DK_TRY(describe_numbering(frame, &values[NUMBERING]));
     DK_TRY(list_pieces(frame, &values[PIECES]));
     DK_TRY(list_versions(frame, &values[VERSIONS]));
     DK_TRY(list_columns(frame, HAD_NULLS, &values[HAD_NULLS]));
@@ -286,6 +304,25 @@ static dk_value item_of(const struct description *description, enum entry entry,
     return items && i < count ? items[i] : dk_value_null();
 }
 
+/* Earlier releases left it out. */
+static struct numbering read_numbering(const struct description *description)
+{
+    int64_t members[NUMBERING_NMEMBERS];
+    for (size_t i = 0; i < NUMBERING_NMEMBERS; i++) {
+        dk_value member = item_of(description, NUMBERING, i);
+        if (member.kind != DK_KIND_INT)
+            return (struct numbering){.kind = NUMBERING_NONE};
+        members[i] = member.as.integer;
+    }
+    bool has_ids = members[0] == NUMBERING_BY_PARTITION || members[0] == NUMBERING_BY_POSITION;
+    return (struct numbering){
+        .kind = has_ids ? (enum numbering_kind)members[0] : NUMBERING_LOST,
+        .origin = {.hi = (uint64_t)members[1], .lo = (uint64_t)members[2]},
+        .is_of_one_partition = members[3],
+        .has_copies = members[4],
+    };
+}
+
 static bool is_true(dk_value value)
 {
     return value.kind == DK_KIND_BOOL && value.as.boolean;
@@ -360,6 +397,7 @@ static dk_frame adopt(dk_context *dk, struct description *description, dk_table 
     if (description->versions)
         text_puts(&versions, description->versions);
     persisted_set_provenance(description->rows.source, description->index_is_positional, versions);
+    persisted_set_numbering(description->rows.source, read_numbering(description));
     if (versions.failed) {
         source_unref(description->rows.source);
         return frame_nomem(dk);

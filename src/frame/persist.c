@@ -145,7 +145,12 @@ static dk_status keep_provenance(dk_frame frame, struct source *source)
     text_init(&versions, frame.dk->memory);
     dk_status status = versions_list(frame, &versions);
     persisted_set_provenance(source, index_is_known_positional(frame), versions);
-    return status == DK_OK ? origins_record(frame, source) : status;
+    DK_TRY(status);
+    struct numbering numbering;
+    DK_TRY(numbering_of_results(frame.dk->memory, frame.expression->rows,
+                                source->type->npartitions(source), &numbering));
+    persisted_set_numbering(source, numbering);
+    return origins_record(frame, source);
 }
 
 static dk_frame keep_rows(const struct persisting *persisting, const struct wish *wish)

@@ -13,6 +13,7 @@ struct persisted_rows {
     struct text versions;
     struct text files;
     int64_t expected_nrows;
+    struct numbering numbering;
     enum variation variation;
     bool is_guess;
     bool knows_files;
@@ -123,6 +124,7 @@ struct source *persisted_source(struct memory *memory, dk_value results, uint64_
     source->divisions = divisions;
     source->expected_nrows = 0;
     source->variation = VARIES_TOGETHER;
+    source->numbering = (struct numbering){.kind = NUMBERING_NONE};
     source->is_guess = false;
     source->index_counts_rows = false;
     source->index_is_positional = false;
@@ -163,6 +165,17 @@ void persisted_set_provenance(struct source *source, bool index_is_positional, s
 {
     ((struct persisted_rows *)source)->index_is_positional = index_is_positional;
     ((struct persisted_rows *)source)->versions = versions;
+}
+
+void persisted_set_numbering(struct source *source, struct numbering numbering)
+{
+    ((struct persisted_rows *)source)->numbering = numbering;
+}
+
+struct numbering persisted_numbering(const struct source *source)
+{
+    return source_is_persisted(source) ? results_of(source)->numbering
+                                       : (struct numbering){.kind = NUMBERING_NONE};
 }
 
 bool persisted_index_is_positional(const struct source *source)

@@ -2,6 +2,7 @@
 #ifndef FRAME_PERSISTED_H
 #define FRAME_PERSISTED_H
 
+#include "frame/expr/numbering.h"
 #include "io/source.h"
 
 /* `results` is a list: a table for each partition, or what stands for it on a cluster. `number`
@@ -26,6 +27,10 @@ void persisted_set_provenance(struct source *source, bool index_is_positional,
 /* These take any source. NULL: there are no versions. */
 bool persisted_index_is_positional(const struct source *source);
 const char *persisted_versions(const struct source *source);
+/* Records numbering_of_results(), before the source is shared. */
+void persisted_set_numbering(struct source *source, struct numbering numbering);
+/* Takes any source. */
+struct numbering persisted_numbering(const struct source *source);
 /* Records all files that the rows were read from, each path with its zero, before the source is
  * shared. Takes `paths`. */
 void persisted_set_files(struct source *source, struct text paths);

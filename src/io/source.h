@@ -134,6 +134,8 @@ struct source_type {
     /* The column with the labels of the rows, which is none of the frame's, and the name of the
      * index (NULL: none); -1: the rows of each partition are numbered.   NULL: always. */
     int32_t (*labels)(const struct source *self, const char **name);
+    /* Whether that column numbers the rows of several files, each from 0.   NULL: never. */
+    bool (*labels_restart)(const struct source *self);
 
     /* The file of a partition, from 0, and which of the file's partitions it is. Partitions of a
      * file are one after another. */

@@ -22,14 +22,14 @@ from .._support import _shown
 from .._support._pandas_versions import IS_PANDAS_2
 from .._support._shown_values import or_of_value
 from ..delayed import delayed
-from ._calls import _narrow_integers
+from ._calls import _narrow_integers, _row_ids
 from ._calls._arguments import name_list, refuse
 from ._calls._hive_keys import tell_of_strings
 from ._expression._index_levels import level_called
 from ._expression._kinds import RowsBase, new_collection, new_scalar
 from ._formats import _sql_writing, _writing
 from ._formats._file_systems import with_storage
-from ._functions import _level_alignment, _mapped, _meta, _rowwise
+from ._functions import _mapped, _meta, _rowwise
 from ._operations import (
     _agg,
     _arrow_stream,
@@ -51,6 +51,7 @@ from ._operations import (
     _renaming,
     _replace,
     _reset_index,
+    _row_number_joins,
     _sampling,
     _shuffling,
     _sorting,
@@ -1025,7 +1026,7 @@ class Rows(RowsBase, Foreign, Operators):
         """
         options = {"join": join, "axis": axis, "fill_value": fill_value, "level": level}
         is_as_operators = join == "outer" and fill_value is None and axis not in (1, "columns")
-        sides = _level_alignment.aligned(self, other, level) if is_as_operators else (self, other)
+        sides = _row_number_joins.aligned(self, other, level) if is_as_operators else (self, other)
         left, right = (_rowwise.rowwise_or_aligned(Side(number, options), *sides) for number in (0, 1))
         return left, right
 
@@ -2470,6 +2471,8 @@ class Rows(RowsBase, Foreign, Operators):
         object
             As in pandas.
         """
+        if self.ndim == 1 or next(iter(args), options.get("orient", "dict")) == "dict":
+            _row_ids.warn_if_indexes_restart("to_dict()", self)
         return self.compute().to_dict(*args, **options)
 
     def to_string(self, *args: Any, **options: Any) -> Any:

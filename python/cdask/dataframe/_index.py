@@ -12,6 +12,7 @@ from .. import _abi
 from .._binding._ignored import warn_of_unused
 from .._conversion import _axes, _carried, _labels
 from .._support import _absent
+from ._calls import _row_ids
 from ._expression._collections import Collection
 from ._expression._kinds import constructs
 from ._functions._numbered import as_array, has_index, keeping_arrays, paired_operands
@@ -66,6 +67,12 @@ def mapped_divisions(divisions: pd.Series, mapper: Any) -> tuple | None:
 
 def comparison(name: str) -> Callable[[Index, Any], Series]:
     def method(self: Index, other: Any, axis: Any = None, level: None = None, fill_value: Any = None) -> Series:
+        if _row_ids.are_alike(self, other):
+            ours, theirs = indexes(_row_ids.ids_of(self).rename(self.name)), _row_ids.ids_of(other)
+            if isinstance(other, Series):
+                theirs = theirs.rename(other.name) if has_index(other) else indexes(theirs.rename(other.name))
+            return method(ours, theirs, axis, level, fill_value)
+        _row_ids.warn_if_restart("the comparison", other)
         own, given = paired_operands(self, other) if isinstance(other, Series) else (self, other)
         made = getattr(self.to_series() if own is self else own, name)(given, axis, level, fill_value)
         return made if has_index(other) else as_array(made)

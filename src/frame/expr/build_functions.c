@@ -7,6 +7,7 @@
 #include "frame/expr/nested.h"
 #include "frame/expr/operate.h"
 #include "frame/expr/lineage.h"
+#include "frame/expr/row_ids.h"
 #include "frame/expr/unset.h"
 #include "frame/expr/types.h"
 
@@ -24,6 +25,9 @@ dk_frame dk_call(const char *function, const dk_frame *inputs, size_t ninputs)
     if (strncmp(function, LINEAGE_PREFIX, strlen(LINEAGE_PREFIX)) == 0)
         return hand_out_from(inputs, 1,
                              lineage_call(function + strlen(LINEAGE_PREFIX), inputs, ninputs));
+    if (strncmp(function, ROW_IDS_PREFIX, strlen(ROW_IDS_PREFIX)) == 0)
+        return hand_out_from(inputs, 1,
+                             row_ids_call(function + strlen(ROW_IDS_PREFIX), inputs, ninputs));
     return hand_out_from(widest, 1, call_function(function, inputs, ninputs));
 }
 

@@ -7,11 +7,6 @@
 #include "frame/expr/origins.h"
 #include "frame/ops/join/join.h"
 
-static bool passes_values(const struct regroup *regroup)
-{
-    return regroup->operator->kind != OPERATOR_BARRIER || regroup->operator->passes_columns;
-}
-
 /* ---- None ---- */
 
 static bool output_has_none(const struct col *column, const struct regroup *regroup)
@@ -190,7 +185,7 @@ static void search_output(struct search *search, const struct col *column, struc
     bool keeps_nulls = step->repartitions || step->kind == OPERATOR_CONCAT ||
                        step->kind == OPERATOR_RESET_INDEX || step->listing != LISTS_NONE;
     bool adds_nulls = nulls_are_added(column);
-    if (adds_nulls || !passes_values(regroup))
+    if (adds_nulls || !operator_passes_columns(step))
         add_origin(search, path, adds_nulls);
     for (int32_t i = 0; i < regroup->ninputs; i++) {
         const struct col *input = origin_in_input(regroup, column->number, i);

@@ -114,17 +114,21 @@ static bool operator_keeps_labels(const struct rowset *rows)
            rows->regroup->operator->repartitions || pieces_of(rows);
 }
 
-/* from_map() and from_delayed() map partitions of one row each. Without `meta`, their example is
- * the first result. The examples of other functions have a made-up index. */
-static bool example_has_other_index(const struct rowset *map)
+bool map_loads_items(const struct rowset *map)
 {
     const struct rowset *items =
         chooses_partitions(map->left) ? map->left->regroup->inputs[0]->rows : map->left;
     const struct source *source = items->kind == ROWS_SOURCE ? items->source : NULL;
-    int64_t next = 0;
     return source && !source_is_read(source) && source->type->nrows &&
-           source->type->nrows(source) == map->npartitions &&
-           !table_index_counts_rows(map->table, 0, &next);
+           source->type->nrows(source) == map->npartitions;
+}
+
+/* Without `meta`, the example of from_map() is the first result. The examples of other functions
+ * have a made-up index. */
+bool example_has_other_index(const struct rowset *map)
+{
+    int64_t next = 0;
+    return map_loads_items(map) && !table_index_counts_rows(map->table, 0, &next);
 }
 
 /* If the first results of a function were computed for their types, the others follow them. */

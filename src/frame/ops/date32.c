@@ -14,11 +14,6 @@ struct narrowing {
     const struct col **examples;
 };
 
-static bool moves_columns(const struct row_operator *how)
-{
-    return how->passes_columns || how->kind != OPERATOR_BARRIER;
-}
-
 /* The keys of others become the index, meet divisions, or are hashed to partitions that users see.
  */
 static bool compares_keys(const struct regroup *regroup)
@@ -254,7 +249,7 @@ dk_frame regroup_with_date32(dk_frame frame)
     if (frame.expression->error)
         return frame;
     const struct regroup *regroup = frame.expression->rows->regroup;
-    if (!moves_columns(regroup->operator) || !has_dates(regroup))
+    if (!operator_passes_columns(regroup->operator) || !has_dates(regroup))
         return frame;
     struct narrowing narrowing = {.dk = frame.dk, .frame = frame.expression, .regroup = regroup};
     arena_init(&narrowing.arena, frame.dk->memory);

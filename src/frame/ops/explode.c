@@ -195,6 +195,8 @@ static const struct row_operator explode_operator = {
     .follows_partitions = true,
     .emit = emit_explode,
     .passes_columns = true,
+    .repeats_rows = true,
+    .stays_in_partition = true,
     .lists_output_keys = true,
 };
 

@@ -12,6 +12,7 @@ static dk_status emit_materialize(struct regroup_job *job)
 const struct row_operator materialize_operator = {
     .name = "materialize",
     .follows_partitions = true,
+    .stays_in_partition = true,
     .emit = emit_materialize,
     .kind = OPERATOR_MATERIALIZE,
 };

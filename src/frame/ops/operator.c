@@ -130,7 +130,7 @@ dk_frame regroup_same_rows(dk_context *dk, const struct rowset *rows, const stru
 }
 
 dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const dk_frame sides[2],
-                        int of, const struct dk_expression *like)
+                        int32_t nkeys, int of, const struct dk_expression *like)
 {
     dk_context *dk = sides[0].dk;
     size_t nplaces = 2 * (size_t)like->ncolumns;
@@ -148,7 +148,7 @@ dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const 
     const struct dk_expression *inputs[] = {sides[0].expression, sides[1].expression};
     wanted.inputs = inputs;
     wanted.ninputs = 2;
-    wanted.nkeys = 1;
+    wanted.nkeys = nkeys;
     wanted.places = places;
     wanted.nplaces = (int32_t)nplaces;
     dk_frame made = regroup_same_rows(dk, rows, &wanted, like);

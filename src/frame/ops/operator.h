@@ -54,10 +54,12 @@ struct row_operator {
     bool lists_output_keys;
     /* It has as many partitions as its last input, which the optimizer may cut at other rows. */
     bool follows_partitions;
-    bool adds_nulls;   /* it makes cells for which no input has a row */
-    bool is_left_join; /* though a barrier: a row may have no match in the second input */
-    bool sets_index;   /* to its first key, if it has one */
-    bool repartitions; /* it has the rows of its input, in other partitions */
+    bool adds_nulls;         /* it makes cells for which no input has a row */
+    bool is_left_join;       /* though a barrier: a row may have no match in the second input */
+    bool sets_index;         /* to its first key, if it has one */
+    bool repartitions;       /* it has the rows of its input, in other partitions */
+    bool repeats_rows;       /* a row of its input may give several */
+    bool stays_in_partition; /* partition i of the result has rows of partition i of its input */
     enum partition_listing listing;
     size_t nhead; /* how many numbers come before the listed partitions */
     enum operator_kind kind;
@@ -66,6 +68,12 @@ struct row_operator {
     /* Of its member of the union of parameters.   NULL: it has none. */
     struct token (*token)(const struct regroup *regroup);
 };
+
+/* Whether it does nothing with a column that is no key but take some of its rows. */
+static inline bool operator_passes_columns(const struct row_operator *row_operator)
+{
+    return row_operator->kind != OPERATOR_BARRIER || row_operator->passes_columns;
+}
 
 static inline const char *operator_task_name(const struct row_operator *row_operator)
 {
@@ -131,10 +139,10 @@ dk_frame regroup_frame(dk_context *dk, const struct rowset *wanted,
 dk_frame regroup_same_rows(dk_context *dk, const struct rowset *rows, const struct regroup *regroup,
                            const struct dk_expression *like);
 
-/* The rows `rows` with the columns of `sides[of]`, which are like those of `like`. Both sides come
- * from regroup_input() with one key. `wanted` has the operator and its parameters. */
+/* The rows `rows` with the columns of `sides[of]`, which are like those of `like`. Both sides begin
+ * with `nkeys` keys. `wanted` has the operator and its parameters. */
 dk_frame regroup_beside(const struct rowset *rows, struct regroup wanted, const dk_frame sides[2],
-                        int of, const struct dk_expression *like);
+                        int32_t nkeys, int of, const struct dk_expression *like);
 
 /* Some of the divisions, `numbers[0 .. count)`, as those of the result; NULL stays NULL. */
 dk_status divisions_pick(const dk_table *divisions, const int64_t *numbers, int64_t count,

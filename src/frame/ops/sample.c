@@ -98,6 +98,7 @@ static const struct row_operator sample_operator = {
     .name = "sample",
     .emit = emit_sample,
     .passes_columns = true,
+    .stays_in_partition = true,
 };
 
 static dk_frame sample(dk_frame frame, double from, double to, uint64_t seed)

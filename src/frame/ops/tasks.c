@@ -13,6 +13,7 @@
 #include "frame/ops/index/check_divisions.h"
 #include "frame/ops/index/label_pieces.h"
 #include "frame/ops/index/number.h"
+#include "frame/ops/index/row_ids.h"
 #include "frame/ops/join/shuffle_join.h"
 #include "frame/ops/join/probe_pieces.h"
 #include "frame/ops/shuffle/restore_order.h"
@@ -44,6 +45,9 @@ static const struct verified_task functions[] = {
     {"frame.count", count_rows},
     {"frame.number", number_rows},
     {"frame.number_filtered", number_filtered_rows},
+    {"frame.row_ids", make_row_ids},
+    {"frame.row_numbers", decode_row_ids},
+    {"frame.zip", zip_tables},
     {"frame.label", label_rows},
     {"frame.facts", learn_facts},
     {"frame.bounds", choose_bounds},

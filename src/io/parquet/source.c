@@ -275,6 +275,17 @@ static int32_t find_labels(const struct source *self, const char **name)
     return parquet_of(self)->labels;
 }
 
+static bool labels_restart(const struct source *self)
+{
+    const struct parquet_source *source = parquet_of(self);
+    if (source->labels < 0 || source->columns[source->labels].place != PLACE_LABELS)
+        return false;
+    int32_t nstarts = 0;
+    for (int32_t i = 0; i < source->nfiles && nstarts < 2; i++)
+        nstarts += source->files[i].npartitions && !source->files[i].first_label;
+    return nstarts > 1;
+}
+
 static int32_t file_of_partition(const struct source *self, int32_t partition, int32_t *nth)
 {
     const struct parquet_source *source = parquet_of(self);
@@ -430,6 +441,7 @@ const struct source_type parquet_files = {
     .nfields = parquet_count_struct_fields,
     .field = parquet_struct_field,
     .labels = find_labels,
+    .labels_restart = labels_restart,
     .file_of = file_of_partition,
     .rows_of = rows_of_partition,
     .row_nbytes = stored_row_nbytes,

@@ -18,6 +18,7 @@ from ..._conversion._dtypes import backed_dtype
 from ..._conversion._lineage import lineage
 from ..._conversion._pandas_schema import as_for_user, receiving, restored_by, restoring, with_none_columns
 from ...delayed import collect
+from .._calls import _row_ids
 from .._calls._gaps import as_floats, for_function, with_new_gaps
 from .._calls._same_rows import (
     beside,
@@ -208,6 +209,10 @@ def depends_on_values(call: _tasks.Call) -> bool:
 def rowwise_or_aligned(function: Any, rows: Any, other: Any, *args: Any, **kwargs: Any) -> Any:
     """The same for `other` with any rows: pandas then gets all rows of both at once, and matches them by label."""
     if isinstance(other, RowsBase) and not is_beside(rows, other):
+        if _row_ids.are_alike(*map(_row_ids.index_if_lazy, (rows, other))):
+            made = rowwise_or_aligned(function, *map(_row_ids.indexed_by_ids, (rows, other)), *args, **kwargs)
+            return _row_ids.with_row_numbers(made, rows, other)
+        _row_ids.warn_if_indexes_restart("alignment on the index", rows, other)
         function = copy.copy(function)  # that of an operator is used again
         function.needs_all, function.keeps_rows, function.adds_gaps = True, False, True
         made = rowwise(function, gathered(_tasks.name_of(function), rows), whole(other, 1), *args, **kwargs)
@@ -231,6 +236,9 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     to know every label."""
     if hasattr(type(column), "columns"):
         return side_by_side([matched(rows, one) for one in columns_of(column)], column._names())
+    if _row_ids.have_moved_apart(rows, column):
+        found = matched(_row_ids.indexed_by_ids(index_of(rows)), _row_ids.indexed_by_ids(column), is_mask)
+        return _row_ids.placed_beside(rows, found)
     meta = pd.Series(dtype=column.dtype, name=column.name)
     if isinstance(column, SeriesBase) and _carried.is_extension(column.dtype):
         meta = column._meta
@@ -239,6 +247,8 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     if is_matched_by_position(rows, column):
         return by_position(rows, column, keeps_all=False, is_mask=is_mask)
     is_shared = share_partitions(rows, column)
+    if not is_shared:
+        _row_ids.warn_if_indexes_restart("alignment on the index", rows, column)
     labels, column = lookup_keys(rows, lazy_if_index_repeats(rows, column))
     if is_shared or not isinstance(column, RowsBase):
         return rowwise(Matched(is_mask), labels, column, meta=meta)

@@ -15,6 +15,7 @@ import pandas as pd
 from ..._binding._lifetime import Lazy
 from ..._computing._replay import PLAIN
 from ..._support._pandas_versions import IS_PANDAS_2
+from .._calls import _row_ids
 from .._calls._arguments import NO_ROWS
 from .._calls._native import call
 from .._functions import _lookups, _meta, _rowwise
@@ -24,6 +25,7 @@ from .._support._mixed import DelayedTable, summary_value
 
 NOT_GIVEN: Any = pd.api.extensions.no_default
 COPIED = DelayedTable, dict, list, set, tuple, np.ndarray, pd.DataFrame, pd.Series
+ALIGNING = frozenset(("between", "clip", "fillna", "isin", "mask", "where"))
 
 
 def unless(default: Any, /, **options: Any) -> dict[str, Any]:
@@ -46,10 +48,20 @@ def native_or_pandas(meta: Any, native: Callable[[], Any], otherwise: Callable[[
 def by_pandas(method: Any, rows: Any, args: tuple, options: dict[str, Any], meta: Any, inferred: Any = None,
               adds_gaps: bool = False) -> Any:
     """Calls a new Method with each partition. `inferred` is an example of a result that dummy values would not give."""
+    if (name := getattr(method, "__name__", None)) in ALIGNING and any(
+            is_aligned_on_index(name, rows, one, options.get("axis")) for one in (*args, *options.values())):
+        _row_ids.warn_if_indexes_restart(f"{name}()", rows)
     method.adds_gaps = adds_gaps
     if meta is not None:
         method.runs_user_code = True
     return _rowwise.rowwise(method, rows, *args, meta=inferred if meta is None else described(rows, meta), **options)
+
+
+def is_aligned_on_index(name: str, rows: Any, argument: Any, axis: Any) -> bool:
+    """Whether it is a pandas object that each partition looks its index up in."""
+    if not isinstance(argument, pd.Series):
+        return isinstance(argument, pd.DataFrame)
+    return bool(rows.ndim == 2 if name == "isin" else rows.ndim == 1 or axis in (0, "index"))
 
 
 def described(rows: Any, meta: Any) -> Any:

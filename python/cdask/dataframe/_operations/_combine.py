@@ -3,6 +3,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._calls import _row_ids
 from .._calls._gaps import typed_like
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
@@ -23,6 +24,10 @@ def combined(name: str, rows: Any, other: Any, *args: Any, meta: Any, **options:
     if isinstance(other, Collection):
         if is_beside(rows, other):
             return row_by_row(name, rows, (other, *args), options, meta)
-        other = whole(other, 1)
+        if _row_ids.are_alike(*map(_row_ids.index_if_lazy, (rows, other))):
+            made = combined(name, *map(_row_ids.indexed_by_ids, (rows, other)), *args, meta=meta, **options)
+            return _row_ids.with_row_numbers(made, rows, other)
+    _row_ids.warn_if_indexes_restart(f"{name}()", rows, other)
+    other = whole(other, 1) if isinstance(other, Collection) else other
     made = rowwise(Method(None, name, needs_all=True), gathered(name, rows), other, *args, **options)
     return made.repartition(npartitions=rows.npartitions)

@@ -14,6 +14,7 @@ from ..._conversion import _axes, _labels
 from ..._conversion._retyping import with_index
 from ..._conversion._type_info import is_categorical
 from ...delayed import delayed
+from .._calls import _row_ids
 from .._calls._alike_levels import with_alike_levels
 from .._calls._arguments import operand, refuse, refuse_lazy
 from .._calls._hive_keys import beside_columns
@@ -175,8 +176,12 @@ def concatenated(lazy: list[Any], side_by_side: bool, join: str, ignore_index: b
     if not side_by_side and not ignore_index and have_other_levels(lazy):
         return by_levels_as_columns(lazy, join)
     is_join = side_by_side and any(have_other_rows(lazy[0], one) for one in lazy[1:])
+    if is_join and _row_ids.have_moved_apart(*lazy):
+        return joined_by_row_ids(lazy, join)
     if is_join and (joined := concat_by_partition(lazy, join)) is not None:
         return joined
+    if is_join:
+        _row_ids.warn_if_indexes_restart("concat(axis=1)", *lazy)
     if is_join or not (side_by_side or ignore_index):
         lazy = with_alike_levels(lazy)
     if not ignore_index and len({one._index_type.kind for one in lazy}) > 1:
@@ -237,14 +242,23 @@ def have_equal_indexes(first: pd.Series, *others: pd.Series) -> pd.Series:
     return pd.Series([all(first.index.equals(one.index) for one in others)])
 
 
-def joined_unless_index_repeats(frames: list[Any], join: str) -> Any:
+def joined_by_row_ids(frames: list[Any], join: str) -> Any:
+    """Side by side, for indexes that are row numbers of the same rows."""
+    sides = list(map(_row_ids.indexed_by_ids, frames))
+    if len({one.npartitions for one in sides}) == 1:
+        return _row_ids.with_row_numbers(joined_unless_index_repeats(sides, join, keeps_order=True), *frames)
+    return _row_ids.with_row_numbers(new_frame(native_concat(sides, True, join == "inner")), *frames)
+
+
+def joined_unless_index_repeats(frames: list[Any], join: str, keeps_order: bool = False) -> Any:
     """A join refuses index values that repeat. As in pandas, rows go together by position if the indexes are equal. Only the
-    computation tells which case it is, so both are planned, and one of them gets no rows."""
+    computation tells which case it is, so both are planned, and one of them gets no rows. Equal indexes without duplicates are
+    sorted, unless it `keeps_order`."""
     labels, *others = (one.index.to_series() for one in frames)
     are_equal = labels.map_partitions(have_equal_indexes, *others, meta=pd.Series([True])).all()
     is_sorted = labels.is_monotonic_increasing  # then a join would give the same rows
     unsorted = rows_if(are_equal & ~is_sorted, labels)
-    is_by_position = are_equal & (is_sorted | (unsorted.nunique(dropna=False) < unsorted.size))
+    is_by_position = are_equal if keeps_order else are_equal & (is_sorted | (unsorted.nunique(dropna=False) < unsorted.size))
     joined = new_frame(native_concat([rows_if(~is_by_position, one) for one in frames], True, join == "inner"))
     first, *rest = (rows_if(is_by_position, one) for one in frames)
     columns = [*columns_of(first), *(column for one in rest for column in columns_of(by_position(first, one)))]

@@ -6,25 +6,43 @@ from typing import Any
 import pandas as pd
 
 from ..._conversion import _labels
+from .._calls import _row_ids
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
+from .._expression._kinds import ScalarBase
+from ._isin import is_among
+from ._lazy_array import series_if_row_numbers
 
 
 def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
     """The rows that have other labels.   Errors: KeyError."""
-    labels = labels.compute() if isinstance(labels, Collection) else labels
+    labels = series_if_row_numbers(labels)
     known, *others = levels_of(rows)
+    if not others and _row_ids.are_alike(known, labels):
+        return without_row_numbers(rows, known, labels, must_be_there)
+    _row_ids.warn_if_restart("drop()", known, labels)
+    labels = labels.compute() if isinstance(labels, Collection) else labels
     labels = list(labels) if pd.api.types.is_list_like(labels) and not (others and isinstance(labels, tuple)) else [labels]
     if others and any(isinstance(label, tuple) for label in labels):
         if {len(_labels.parts_of(label)) for label in labels} != {1 + len(others)}:
             raise NotImplementedError("drop(): on a MultiIndex, pass values of the first level, or tuples of all levels")
         known = rows.index.to_series()
-    is_named = known.isin(labels)
+    is_named = is_among(known, labels)
     if must_be_there:
         missing = set(labels) - set(known[is_named].unique())
         if missing:
             raise KeyError(f"{list(missing)} not found in axis")
     return rows[~is_named]
+
+
+def without_row_numbers(rows: Any, index: Any, numbers: Any, must_be_there: bool) -> Any:
+    """The same for row numbers of the same rows.   Errors: KeyError."""
+    ours, theirs = _row_ids.ids_of(index), _row_ids.ids_of(numbers)
+    if isinstance(numbers, ScalarBase):
+        numbers, theirs = numbers.to_series(), theirs.to_series()
+    if must_be_there and len(missing := numbers[~theirs.isin(ours)].compute()):
+        raise KeyError(f"{missing.tolist()} not found in axis")
+    return rows[~ours.isin(theirs)]
 
 
 def drop(rows: Any, labels: Any, axis: Any, columns: Any, errors: str, index: Any) -> Any:

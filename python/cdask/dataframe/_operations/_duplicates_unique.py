@@ -8,6 +8,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _carried, _labels
+from .._calls import _row_ids
 from .._calls._arguments import label_list, refuse
 from .._expression._kinds import new_series
 from ._object_keys import as_key
@@ -50,6 +51,9 @@ def drop_duplicates(data: Any, subset: Any, split_out: Any, shuffle_method: str 
 
 
 def duplicated(data: Any, subset: Any, keep: Any) -> Any:
+    if _row_ids.are_alike(data, data):
+        data = _row_ids.ids_of(data).rename(data.name)
+    _row_ids.warn_if_restart("duplicated()", data)
     rows = with_unified(data, subset)
     if rows.ndim == 2:
         return new_series(_abi.dk_duplicated(rows._frame, compared(data, subset), kept(keep, KEEP)))

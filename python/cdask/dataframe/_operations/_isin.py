@@ -13,6 +13,7 @@ from ..._conversion._dtypes import knows_categories
 from ..._conversion._type_info import has_arrow_mark
 from ..._support._pandas_versions import is_str
 from ...delayed import Delayed
+from .._calls import _row_ids
 from .._calls._members import LISTS, as_series
 from .._calls._native import call
 from .._calls._stored_values import stored_members
@@ -23,12 +24,21 @@ from .._support._exact_results import EXACT_IN_FLOAT
 from .._types._arrow_backed import arrow_times, has_instants, parsed_instant, parsed_strings
 from .._types._integers import numpy_dtype
 from ._by_pandas import by_pandas, copied, native_or_pandas
+from ._lazy_array import series_if_row_numbers
 
 if TYPE_CHECKING:
     from .._series import Series
 
 
 def isin(rows: Any, values: Any, meta: Any) -> Any:
+    if isinstance(numbers := series_if_row_numbers(values), SeriesBase) and _row_ids.are_alike(rows, numbers):
+        found = is_among(_row_ids.ids_of(rows), _row_ids.ids_of(numbers), meta)
+        return rows._of_values(found.rename(rows.name))
+    _row_ids.warn_if_restart("isin()", rows, numbers)
+    return is_among(rows, values, meta)
+
+
+def is_among(rows: Any, values: Any, meta: Any = None) -> Any:
     values = copied(computed(values))
     if (made := among_stored_values(rows, values)) is not None:
         return made

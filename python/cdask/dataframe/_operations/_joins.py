@@ -33,6 +33,7 @@ from .._types._categories import (
     is_category,
     is_ordered,
 )
+from . import _row_number_joins
 from ._common_types import (
     INDEX,
     Level,
@@ -115,6 +116,10 @@ def merged(data: Any, *, right: Any, how: str, on: Keys, left_on: Keys, right_on
     ours, other = with_matching_names([data, side("right", right)])  # which stay until the expression is built
     if on is None and left_on is None and right_on is None and not left_index and not right_index:
         left_index = right_index = not set(ours._names()) & set(other._names())  # as Dask does it
+    if (joined := _row_number_joins.merged(ours, other, how, [on if own is None else own for own in (left_on, right_on)],
+                                           [left_index, right_index], suffixes=suffixes, indicator=indicator,
+                                           npartitions=npartitions, broadcast=broadcast, validate=validate)) is not None:
+        return joined
     same = _labels.listed(on if left_on is None else left_on if left_on == right_on else None)
     levels = [levels_among(rows, same) for rows in (data, other)] if len(same) > 1 else [[], []]
     if any(levels):

@@ -11,7 +11,7 @@ import pandas as pd
 
 from ..._computing import _replay
 from ...delayed import Delayed, delayed
-from .._calls import _narrow_integers
+from .._calls import _narrow_integers, _row_ids
 from .._calls._gaps import for_function
 from .._calls._same_rows import is_beside
 from .._expression._kinds import ScalarBase
@@ -377,3 +377,8 @@ def as_array(made: Delayed, rows: Any, example: np.ndarray | None) -> Array:
     found._handle, found._label, found._nout = made._handle, made._label, made._nout
     found._rows, found._example, found._lengths, found._is_elementwise = rows, example, None, False
     return found
+
+
+def series_if_row_numbers(thing: Any) -> Any:
+    """The series behind an array of row numbers that restart in each partition, since only it knows their rows."""
+    return thing._rows if isinstance(thing, Array) and _row_ids.restart(thing._rows) else thing

@@ -9,6 +9,7 @@ import pandas as pd
 
 from ... import _abi
 from ..._conversion import _labels
+from .._calls import _row_ids
 from .._expression._index_levels import level_position, levels_of
 from .._functions._rowwise import rowwise
 
@@ -94,6 +95,7 @@ def xs(rows: Any, key: Any, axis: Any = 0, level: Any = None, drop_level: bool =
     if _abi.dk_frame_index_nlevels(rows._frame) == 1 and isinstance(key, str) and (
             rows.index.dtype.kind == "M" or isinstance(rows._index_type, pd.PeriodDtype)):
         return rows.loc[key]
+    _row_ids.warn_if_indexes_restart("xs()", rows)
     places = list(range(len(labels)))
     if level is not None:
         places = [level_position(rows, one) for one in (level if isinstance(level, list) else [level])]

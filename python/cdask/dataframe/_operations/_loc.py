@@ -12,15 +12,16 @@ from ... import _abi
 from ..._binding import _lifetime
 from ..._conversion import _arrow, _carried, _labels, _logical
 from ..._conversion._pandas_schema import plain_labels
+from .._calls import _row_ids
 from .._calls._arguments import is_near, literal, operand
 from .._calls._native import made_of
 from .._expression._kinds import MultiIndexBase, ScalarBase
 from .._functions import _gather, _mapped
-from .._functions._numbered import numbers_of, placed
+from .._functions._numbered import is_mask, numbers_of, placed
 from . import _from_array, _loc_assignment
 from ._dask_collections import is_dask_array
 from ._iloc import columns_of
-from ._lazy_array import Array
+from ._lazy_array import Array, series_if_row_numbers
 from ._logical_columns import rows_by_index
 from ._object_keys import rows_by_objects
 
@@ -77,13 +78,19 @@ def of_several_levels(rows: Any, key: Any) -> Any:
 
 def rows_of(rows: Any, key: Any) -> Any:
     """The rows of a dataframe or column that `key` means."""
-    if isinstance(key, Array):
+    if isinstance(key := series_if_row_numbers(key), Array):
         key = key.beside(rows.index.to_series())
     if is_dask_array(key):
         key = _from_array.column_of(rows, key) if key.dtype == bool and key.numblocks == (rows.npartitions,) else key.compute()
+    if isinstance(key, _lifetime.Lazy) and hasattr(key, "npartitions") and getattr(key, "dtype", None) in ("bool", "boolean"):
+        return rows[key]
+    if isinstance(key, (list, np.ndarray, pd.Series, pd.Index)) and is_mask(key):
+        return by_index_values(rows, key)
+    return _row_ids.looked_up("loc[...]", rows, key, by_index_values)
+
+
+def by_index_values(rows: Any, key: Any) -> Any:
     if isinstance(key, _lifetime.Lazy):
-        if hasattr(key, "dtype") and hasattr(key, "npartitions") and key.dtype in ("bool", "boolean"):
-            return rows[key]
         key = computed(key)
     if _carried.is_pickled(rows._index_type):
         return rows_by_objects(rows, key)

@@ -8,6 +8,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._calls import _row_ids
 from .._calls._gaps import has_gaps
 from .._calls._hive_keys import beside_values
 from .._calls._lookup_tables import mapped_by_table
@@ -23,6 +24,11 @@ from ._by_pandas import OfObjects, by_pandas, copied_arguments, described
 
 
 def map_series(column: Any, func: Any, options: dict[str, Any], meta: Any) -> Any:
+    if is_series(func) and _row_ids.are_alike(column, _row_ids.index_if_lazy(func)):
+        found = map_series(_row_ids.ids_of(column).rename(column.name), _row_ids.indexed_by_ids(func), options, meta)
+        return column._of_values(found)
+    if is_series(func) or isinstance(func, pd.Series):
+        _row_ids.warn_if_restart("map()", column, _row_ids.index_if_lazy(func))
     (func,), options = copied_arguments((func,), options)
     column = beside_values(column, keys_of(func))
     func = stored_keys(func, column.dtype)

@@ -39,6 +39,7 @@ from ._column_order import in_order_of_labels
 from ._dask_collections import is_dask_array
 from . import _from_array
 from . import _ordered_categories
+from . import _row_number_joins
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -193,7 +194,7 @@ def by_levels(self, other, axis=None, level=None):
         other = operand(other)
     if not isinstance(other, Operators):
         return self, other
-    return _level_alignment.aligned(*_level_alignment.with_paired_columns(self, other), level)
+    return _row_number_joins.aligned(*_level_alignment.with_paired_columns(self, other), level)
 
 
 def widened(name: str, lazy: Any, other: Any) -> tuple[Any, Any, list[dict[int, bool]]]:

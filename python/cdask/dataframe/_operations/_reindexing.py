@@ -8,6 +8,7 @@ import pandas as pd
 
 from ..._binding._ignored import warn_of_unused
 from ..._conversion import _labels
+from .._calls import _row_ids
 from .._calls._from_memory import from_pandas
 from .._calls._same_rows import is_beside
 from .._expression._collections import Collection
@@ -55,9 +56,13 @@ def reindex(rows: Any, labels: Any, index: Any, columns: Sequence[Any] | None, a
     index = labels if index is None and axis not in (1, "columns") else index
     if index is not None:
         value = None if pd.api.types.is_scalar(fill_value) and pd.isna(fill_value) else fill_value
-        index = index.compute() if isinstance(index, Collection) else index
-        index = index if isinstance(index, pd.Index) else pd.Index(list(index), name=rows.index.name)
-        rows = at_labels(rows, index, value, method, tolerance)
+
+        def look_up(rows: Any, index: Any) -> Any:
+            index = index.compute() if isinstance(index, Collection) else index
+            index = index if isinstance(index, pd.Index) else pd.Index(list(index), name=rows.index.name)
+            return at_labels(rows, index, value, method, tolerance)
+
+        rows = _row_ids.looked_up("reindex()", rows, index, look_up)
     if wanted is None:
         return rows
     names = _labels.listed(list(wanted))

@@ -9,6 +9,7 @@ import pandas as pd
 from ... import _abi
 from ..._conversion import _axes, _labels
 from ..._conversion._retyping import with_levels_like
+from .._calls import _row_ids
 from .._expression._collections import Collection
 from .._expression._index_levels import indexed_by, level_names, levels_of, with_labels
 from .._functions._mapped import divided
@@ -38,6 +39,8 @@ def with_renamed_columns(rows: Any, mapper: Any) -> Any:
 def relabelled(rows: Any, mapper: Any) -> Any:
     """The same rows with other labels. Each level is renamed by itself."""
     mapper = mapper.compute() if isinstance(mapper, Collection) else mapper
+    if not callable(mapper):
+        _row_ids.warn_if_indexes_restart("rename()", rows)
     if len(levels := levels_of(rows)) > 1:
         return indexed_by(rows, [level.map(Renamed(mapper)) for level in levels])
     return with_labels(rows, lambda labels: labels.map(Renamed(mapper)))

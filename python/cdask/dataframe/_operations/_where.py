@@ -7,8 +7,10 @@ import numpy as np
 
 from ... import _abi
 from ..._binding._lifetime import Lazy
+from .._calls import _row_ids
 from .._calls._gaps import typed_like
 from .._calls._same_rows import have_other_rows, is_matched_by_position, share_partitions
+from .._expression._kinds import RowsBase
 from .._functions._gather import whole
 from .._functions._lookups import aligned_lookup, lazy_if_index_repeats, partitioned_like
 from .._functions._methods import Method
@@ -50,7 +52,12 @@ def natively(name: str, rows: Any, args: tuple, options: dict[str, Any]) -> Any:
 def with_pandas(name: str, rows: Any, args: tuple, options: dict[str, Any], meta: Any) -> Any:
     # `other` may be any of the categories, which dummy values lack.
     inferred = described(rows, rows._example()) if meta is None and is_categorical(rows) else None
-    args = tuple(with_matching_positions(name, rows, paired_if_index(rows, one), i == 0) for i, one in enumerate(args))
+    args = tuple(paired_if_index(rows, one) for one in args)
+    if (others := [one for one in args if isinstance(one, RowsBase)]) and any(have_other_rows(rows, one) for one in others) \
+            and _row_ids.have_moved_apart(rows, *others):
+        args = tuple(_row_ids.indexed_by_ids(one) if isinstance(one, RowsBase) else one for one in args)
+        return _row_ids.placed_beside(rows, with_pandas(name, _row_ids.indexed_by_ids(rows), args, options, meta))
+    args = tuple(with_matching_positions(name, rows, one, i == 0) for i, one in enumerate(args))
     if not any(have_other_rows(rows, one) for one in args):
         return by_pandas(Method(None, name), rows, args, options, meta, inferred)
     args = tuple(for_alignment(name, rows, one, i == 0, options.get("axis")) for i, one in enumerate(args))
@@ -61,6 +68,7 @@ def for_alignment(name: str, rows: Any, given: Any, is_condition: bool, axis: An
     """What each partition of `rows` needs of an argument, which pandas then aligns on the index."""
     if not have_other_rows(rows, given) or share_partitions(rows, given):
         return given
+    _row_ids.warn_if_indexes_restart(f"{name}()", rows, given)
     is_by_index = axis in (None, 0, "index") and _abi.dk_frame_index_nlevels(rows._frame) == 1
     is_joinable = is_by_index and (not is_condition or all(of.kind == "b" for of in given._types()))
     if is_joinable and (found := aligned_lookup(rows.index.to_series(), given)) is not None:

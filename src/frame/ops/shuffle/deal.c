@@ -419,7 +419,7 @@ static dk_frame return_rows(dk_frame made, const struct rowset *rows, struct reg
     if (!places || !labels || none.expression->error)
         return frame_nomem(dk);
     const dk_frame sides[] = {regroup_input(made, &places, 1), regroup_input(none, &labels, 1)};
-    return regroup_beside(rows, regroup, sides, 0, made.expression);
+    return regroup_beside(rows, regroup, sides, 1, 0, made.expression);
 }
 
 dk_frame return_windows(dk_frame made, const struct rowset *rows)

@@ -193,7 +193,7 @@ static dk_frame look_up(dk_frame aggregates, const struct col *label, const stru
     if (none.expression->error)
         return none;
     const dk_frame sides[] = {regroup_input(none, &key, 1), regroup_input(aggregates, &label, 1)};
-    return regroup_beside(rows, join, sides, 1, aggregates.expression);
+    return regroup_beside(rows, join, sides, 1, 1, aggregates.expression);
 }
 
 /* `keyed`, or its repartitioning if `rows` are made of that. */

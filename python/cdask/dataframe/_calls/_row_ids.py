@@ -1,0 +1,97 @@
+"""Row numbers that restart in each partition. Those of the same rows are looked up by ids (src/frame/expr/row_ids.h), which gives
+pandas' result. Any other look-up among them warns."""
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ... import _abi
+from ..._binding._lifetime import Handle, array_type
+from ..._binding._warnings import advise
+from ..._conversion._retyping import with_index
+from .._expression._builders import index_of
+from .._expression._kinds import RowsBase, ScalarBase, SeriesBase, new_scalar, new_series
+
+NO_ROW = -1  # stands for a missing id, which pandas would make a float of, and so round the others
+
+
+def call(name: str, *lazies: Any) -> Any:
+    frames = array_type(_abi.dk_frame, len(lazies))(*(one._frame for one in lazies))
+    return _abi.dk_call(f"row_ids.{name}".encode(), frames, len(lazies))
+
+
+def holds(question: str, *values: Any) -> bool:
+    if not all(isinstance(one, (SeriesBase, ScalarBase)) for one in values):
+        return False
+    answer = Handle(call(question, *values))
+    return bool(_abi.dk_frame_ncolumns(answer.frame))
+
+
+def index_if_lazy(rows: Any) -> Any:
+    """None unless it is a lazy index of integers."""
+    return index_of(rows) if isinstance(rows, RowsBase) and _abi.dk_frame_index_dtype(rows._frame) == _abi.DK_INT64 else None
+
+
+def restart(values: Any) -> bool:
+    """Whether they are row numbers of which equal ones may stand for different rows."""
+    return holds("restart", values)
+
+
+def are_alike(first: Any, *others: Any) -> bool:
+    """Whether all are row numbers of the same rows."""
+    return all(holds("alike", first, one) for one in others)
+
+
+def have_moved_apart(*frames: Any) -> bool:
+    """Whether their indexes are row numbers of the same rows, which cannot be aligned partition by partition."""
+    indexes = list(map(index_if_lazy, frames))
+    return are_alike(*indexes) and any(holds("moved", index) for index in indexes)
+
+
+def ids_of(values: Any) -> Any:
+    return (new_scalar if isinstance(values, ScalarBase) else new_series)(call("of", values))
+
+
+def computed_ids(values: Any) -> Any:
+    """One id, or an array of them."""
+    ids = ids_of(values)
+    if isinstance(values, ScalarBase):
+        return int(ids.to_series().fillna(NO_ROW).compute().iloc[0])
+    return ids.fillna(NO_ROW).compute().to_numpy("int64")
+
+
+def indexed_by_ids(rows: Any) -> Any:
+    return with_index(rows, ids_of(index_of(rows)))
+
+
+def with_row_numbers(made: Any, *frames: Any) -> Any:
+    """`made`, whose index has ids of these frames, with their row numbers. The index gets the name that the first has."""
+    return made._like(call("shown", made, *map(index_of, reversed(frames))))
+
+
+def placed_beside(rows: Any, made: Any) -> Any:
+    """`made`, whose partitions are as long as those of `rows`, with their index."""
+    return made._like(call("zip", made, rows))
+
+
+def warn_if_restart(what: str, *values: Any) -> None:
+    if any(map(restart, values)):
+        advise(f"{what} uses row numbers that start again in each partition, so one number can match unrelated rows of several "
+               "partitions: call reset_index(drop=True) right after reading, which numbers the rows as pandas does")
+
+
+def warn_if_indexes_restart(what: str, *frames: Any) -> None:
+    warn_if_restart(what, *map(index_if_lazy, frames))
+
+
+def looked_up(what: str, rows: Any, labels: Any, look_up: Callable[[Any, Any], Any]) -> Any:
+    """look_up(rows, labels), a function that selects rows by index values, which may be the ends of a slice."""
+    index = index_if_lazy(rows)
+    ends = [labels.start, labels.stop] if isinstance(labels, slice) else [labels]
+    if not (given := [one for one in ends if one is not None]):
+        return look_up(rows, labels)
+    if not are_alike(index, *given):
+        warn_if_restart(what, index, *given)
+        return look_up(rows, labels)
+    ids = [None if one is None else computed_ids(one) for one in ends]
+    return with_row_numbers(look_up(indexed_by_ids(rows), slice(ids[0], ids[1], labels.step) if len(ids) == 2 else ids[0]), rows)

@@ -1,0 +1,61 @@
+"""Joins and alignment of two lazy objects on row numbers that restart in each partition."""
+from __future__ import annotations
+
+from typing import Any
+
+from ..._conversion import _labels
+from .._calls import _row_ids
+from .._calls._same_rows import have_other_rows, named_like, numbered
+from .._expression._index_levels import level_names
+from .._expression._kinds import RowsBase
+from .._functions import _level_alignment
+from . import _concat
+
+KEY = "\x7frow id"
+
+
+def key_of(rows: Any, names: Any, is_index: bool) -> Any:
+    """The only key of one side of a join, if it can hold row numbers. Beside another key, they may well identify a row."""
+    if is_index:
+        return _row_ids.index_if_lazy(rows)
+    if len(names := _labels.listed(names)) != 1 or not _labels.is_label(names[0]):
+        return None
+    if _labels.has(rows._names(), names[0]):
+        return rows[names[0]]
+    return _row_ids.index_if_lazy(rows) if level_names(rows) == names else None
+
+
+def merged(left: Any, right: Any, how: str, names: list[Any], on_index: list[bool], **options: Any) -> Any:
+    """merge() by row ids. None: the keys are no row numbers of the same rows, or the result would show those of a column in place
+    of an index. `names` and `on_index` describe the keys of both sides."""
+    keys = list(map(key_of, (left, right), names, on_index))
+    if any(on_index) and _row_ids.are_alike(*keys):
+        if all(on_index):
+            ours, theirs = map(_row_ids.indexed_by_ids, (left, right))
+            return _row_ids.with_row_numbers(ours.merge(theirs, how, left_index=True, right_index=True, **options), left, right)
+        if on_index[1] and how in ("inner", "left"):
+            return with_ids(left, keys[0]).merge(_row_ids.indexed_by_ids(right), how, left_on=KEY, right_index=True,
+                                                 **options).drop(columns=KEY)
+        if on_index[0] and how in ("inner", "right"):
+            return _row_ids.indexed_by_ids(left).merge(with_ids(right, keys[1]), how, left_index=True, right_on=KEY,
+                                                       **options).drop(columns=KEY)
+    _row_ids.warn_if_restart("the join", *keys)
+    return None
+
+
+def with_ids(rows: Any, numbers: Any) -> Any:
+    return rows._assigned({KEY: _row_ids.ids_of(numbers)})
+
+
+def aligned(left: Any, right: Any, level: Any = None) -> tuple[Any, Any]:
+    """_level_alignment.aligned() for any index."""
+    if not isinstance(left, RowsBase) or not have_other_rows(left, right):
+        return left, right
+    if _row_ids.have_moved_apart(left, right) and left._names() and right._names():
+        ours, theirs = numbered(left, "left"), numbered(right, "right")
+        both = _concat.joined_by_row_ids([ours, theirs], "outer")
+        return named_like(both, left, ours), named_like(both, right, theirs)
+    left, right = _level_alignment.aligned(left, right, level)
+    if have_other_rows(left, right):
+        _row_ids.warn_if_indexes_restart("alignment on the index", left, right)
+    return left, right
