@@ -83,7 +83,7 @@ def test_function_of_filtered_rows(df):
     assert df.assign(z=doubled(df[df.x > 3])).z.compute().fillna(0).tolist() == [0, 0, 14, 0, 8, 0]
 
 
-@pytest.mark.parametrize("other", ["doubled(df.sort_values('x'))", "df.sort_values('x').x"])
+@pytest.mark.parametrize("other", ["doubled(df.sort_values('x'))"])
 def test_other_row_numbers_are_refused(tmp_path, other):
     for i, rows in enumerate(FILES):
         rows.to_csv(tmp_path / f"{i}.csv", index=False)

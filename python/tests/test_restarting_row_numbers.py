@@ -100,6 +100,8 @@ SAME_DATAFRAME = """
     df.groupby("shop").x.idxmax().to_frame("at").join(df, on="at")[["id"]]
     m.concat([df.id, df.sort_values("x").y], axis=1)
     df.assign(z=df.drop_duplicates("shop").y)
+    df.assign(z=kept(df.y[df.x < 0]))
+    m.concat([kept(df.id[df.y > 9]), kept(df.y[df.x < 0])], axis=1, join="inner")
     df.y * df.sort_values("x").y
     df[["x", "y"]].sort_values("x").y - df[["x", "id"]].sort_values("x").id
     df.y.add(df.nlargest(3, "x").y, fill_value=0)
@@ -163,8 +165,8 @@ def advice_of(call):
 
 def check_as_pandas(code, df):
     """The rows are pandas', and each has the index value that it had before."""
-    expected = eval(code, {"df": whole(), "m": pd})
-    got, advice = advice_of(lambda: eval(code, {"df": df, "m": dd}).compute())
+    expected = eval(code, {"df": whole(), "m": pd, "kept": unchanged})
+    got, advice = advice_of(lambda: eval(code, {"df": df, "m": dd, "kept": dd.Series.persist}).compute())
     assert cells(got) == cells(expected) and not advice
     if expected.index.dtype.kind == "i":
         assert got.index.tolist() == df.index.compute()[expected.index].tolist()
@@ -256,3 +258,16 @@ def test_every_source_warns(folder, source):
 ])
 def test_other_indexes_do_not_warn(folder, unique):
     assert not advice_of(lambda: unique(folder).loc[2:4].compute())[1]
+
+
+def test_accelerated_programs_match_row_numbers_as_dask_does(folder):
+    theirs = pytest.importorskip("dask.dataframe")
+    from accelerated import accelerated
+
+    def total():
+        df = theirs.read_csv(f"{folder}/*.csv")
+        return df.reset_index()[["index", "id"]].merge(df[["y"]], left_on="index", right_index=True).y.sum().compute()
+
+    expected = total()
+    with accelerated():
+        assert advice_of(total) == (expected, [])

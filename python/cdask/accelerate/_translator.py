@@ -12,6 +12,7 @@ import pandas as pd
 from .. import _abi
 from .._for_dask._dask_api import Expr
 from .._support._warnings import warnings_ignored
+from ..dataframe._calls._row_ids import row_numbers_as_values
 from ..dataframe._calls._same_rows import have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from ._declined import Declined, need, reason_of
@@ -173,7 +174,7 @@ class Translator:
         for node in self.nodes:
             for one in node.dependencies():
                 self.consumers.setdefault(one._name, []).append(node)
-        with warnings_ignored():  # Dask has given its own
+        with warnings_ignored(), row_numbers_as_values():  # Dask has given its own warnings
             for node in self.nodes:
                 try:
                     self.natives[node._name] = self.translate(node)

@@ -288,15 +288,6 @@ static dk_frame without_columns(dk_frame x)
     return frame_new(x.dk, SHAPE_FRAME, all->rows, 0, all->names, all->columns);
 }
 
-static dk_frame rows_before_functions(dk_frame x)
-{
-    const struct dk_expression *all = x.expression;
-    const struct rowset *rows = all->rows;
-    while (rows->kind == ROWS_FILTER || rows->kind == ROWS_MAP || rows->is_beside)
-        rows = rows->left;
-    return frame_new(x.dk, SHAPE_FRAME, rows, 0, all->names, all->columns);
-}
-
 static dk_frame columns_with_none(dk_frame x)
 {
     const struct dk_expression *all = x.expression;
@@ -355,8 +346,6 @@ dk_frame lineage_call(const char *name, const dk_frame *inputs, size_t ninputs)
         return marked_frame(x, LINEAGE_NONE);
     if (has_rows && strcmp(name, "set_passed") == 0)
         return marked_frame(x, LINEAGE_PASSED);
-    if (has_rows && strcmp(name, "origin") == 0)
-        return rows_before_functions(x);
     if (has_rows && strcmp(name, "set_cast") == 0)
         return marked_frame(x, LINEAGE_CAST);
     if ((has_rows || shape == SHAPE_SCALAR) && strcmp(name, "with_none") == 0)

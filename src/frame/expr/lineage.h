@@ -12,7 +12,6 @@
  *   set_cast(x)   `x`, which a user has cast, so that pandas has the same types.
  *   set_passed(x) `x`, the results of a task function such as pandas' fillna().
  *   with_none(x)  The columns whose missing strings are None.
- *   origin(x)     The rows of which filters and task functions have made `x`, without columns.
  *
  * A *witness* of an integer series is the input of a step that may have removed its nulls:
  *

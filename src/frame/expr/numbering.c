@@ -159,8 +159,10 @@ static struct numbering of_operator(struct numberings *all, const struct rowset 
     const struct row_operator *step = regroup->operator;
     if (shows_row_numbers(rows))
         return shown_numbering(rows);
-    if (step->sets_index && regroup->nkeys)
-        return after_move(numbering_of_column(all, regroup->inputs[0]->columns[0]));
+    if (step->sets_index && regroup->nkeys) {
+        struct numbering of_key = numbering_of_column(all, regroup->inputs[0]->columns[0]);
+        return rows->is_beside ? after_selection(of_key) : after_move(of_key);
+    }
     if (rows->is_beside)
         return after_selection(numbering_of_index(all, rows->left));
     bool is_unrelated = !operator_passes_columns(step) && step->needs_all;

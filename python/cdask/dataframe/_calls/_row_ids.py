@@ -2,7 +2,9 @@
 pandas' result. Any other look-up among them warns."""
 from __future__ import annotations
 
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Iterator
+from contextvars import ContextVar
 from typing import Any
 
 from ... import _abi
@@ -13,6 +15,17 @@ from .._expression._builders import index_of
 from .._expression._kinds import RowsBase, ScalarBase, SeriesBase, new_scalar, new_series
 
 NO_ROW = -1  # stands for a missing id, which pandas would make a float of, and so round the others
+_are_values = ContextVar("row numbers are values", default=False)
+
+
+@contextlib.contextmanager
+def row_numbers_as_values() -> Iterator[None]:
+    """For Dask's results: equal row numbers match, whichever rows they stand for, and nothing warns."""
+    before = _are_values.set(True)
+    try:
+        yield
+    finally:
+        _are_values.reset(before)
 
 
 def call(name: str, *lazies: Any) -> Any:
@@ -21,7 +34,7 @@ def call(name: str, *lazies: Any) -> Any:
 
 
 def holds(question: str, *values: Any) -> bool:
-    if not all(isinstance(one, (SeriesBase, ScalarBase)) for one in values):
+    if _are_values.get() or not all(isinstance(one, (SeriesBase, ScalarBase)) for one in values):
         return False
     answer = Handle(call(question, *values))
     return bool(_abi.dk_frame_ncolumns(answer.frame))
@@ -42,10 +55,13 @@ def are_alike(first: Any, *others: Any) -> bool:
     return all(holds("alike", first, one) for one in others)
 
 
-def have_moved_apart(*frames: Any) -> bool:
+def have_alike_indexes(*frames: Any) -> bool:
+    return are_alike(*map(index_if_lazy, frames))
+
+
+def need_ids(*frames: Any) -> bool:
     """Whether their indexes are row numbers of the same rows, which cannot be aligned partition by partition."""
-    indexes = list(map(index_if_lazy, frames))
-    return are_alike(*indexes) and any(holds("moved", index) for index in indexes)
+    return have_alike_indexes(*frames) and any(holds("moved", index_of(one)) for one in frames)
 
 
 def ids_of(values: Any) -> Any:

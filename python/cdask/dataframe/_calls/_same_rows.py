@@ -7,11 +7,11 @@ from ... import _abi
 from ..._binding._lifetime import OwnedFrame, array_type
 from ..._computing._replay import needs_record
 from ..._conversion import _axes, _labels
-from ..._conversion._lineage import lineage
 from .._expression._builders import column_of, renamed
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from .._expression._kinds import FrameBase, RowBase, RowsBase, new_frame, new_series
+from . import _row_ids
 from ._arguments import label_list
 
 if TYPE_CHECKING:
@@ -54,8 +54,7 @@ def may_be_mapped_from(rows: Any, other: Any) -> bool:
 
 def share_row_numbers(rows: Any, other: Any) -> bool:
     """Whether functions and filters have made both of the same partitions, each of which numbers its rows from 0."""
-    ours, theirs = (new_frame(lineage("origin", one._frame)) for one in (rows, other))
-    return may_be_mapped_from(other, rows) and is_beside(ours, theirs) and _abi.dk_frame_has_row_numbers(ours._frame)
+    return may_be_mapped_from(other, rows) and _row_ids.have_alike_indexes(rows, other) and not _row_ids.need_ids(rows, other)
 
 
 def is_matched_by_position(rows: Any, other: Any) -> bool:

@@ -9,6 +9,7 @@ import pandas as pd
 from ... import _abi
 from ..._conversion._retyping import with_index
 from ..._support._pandas_versions import holds_strings
+from .._calls import _row_ids
 from .._calls._alike_levels import alike_levels
 from .._calls._arguments import operand
 from .._calls._native import made_of, size_of
@@ -51,7 +52,8 @@ def lookup(keys: Any, other: Any) -> Lookup:
     """`other` for each row of the column `keys`, in the same partitions."""
     table = numbered(other, "value")
     unique = assigned(table, {KEY: index_of(other), FOUND: operand(True)}).drop_duplicates(KEY, split_out=1)
-    joined = labelled(columns_of(keys), [KEY]).merge(unique, how="left", on=KEY)
+    with _row_ids.row_numbers_as_values():  # the caller has warned
+        joined = labelled(columns_of(keys), [KEY]).merge(unique, how="left", on=KEY)
     return Lookup(named_like(joined, other, table), size_of(unique) == size_of(other), column_of(joined, FOUND).notna())
 
 

@@ -209,7 +209,7 @@ def depends_on_values(call: _tasks.Call) -> bool:
 def rowwise_or_aligned(function: Any, rows: Any, other: Any, *args: Any, **kwargs: Any) -> Any:
     """The same for `other` with any rows: pandas then gets all rows of both at once, and matches them by label."""
     if isinstance(other, RowsBase) and not is_beside(rows, other):
-        if _row_ids.are_alike(*map(_row_ids.index_if_lazy, (rows, other))):
+        if _row_ids.have_alike_indexes(rows, other):
             made = rowwise_or_aligned(function, *map(_row_ids.indexed_by_ids, (rows, other)), *args, **kwargs)
             return _row_ids.with_row_numbers(made, rows, other)
         _row_ids.warn_if_indexes_restart("alignment on the index", rows, other)
@@ -236,7 +236,7 @@ def matched(rows: Any, column: Any, is_mask: bool = False) -> Any:
     to know every label."""
     if hasattr(type(column), "columns"):
         return side_by_side([matched(rows, one) for one in columns_of(column)], column._names())
-    if _row_ids.have_moved_apart(rows, column):
+    if _row_ids.need_ids(rows, column):
         found = matched(_row_ids.indexed_by_ids(index_of(rows)), _row_ids.indexed_by_ids(column), is_mask)
         return _row_ids.placed_beside(rows, found)
     meta = pd.Series(dtype=column.dtype, name=column.name)

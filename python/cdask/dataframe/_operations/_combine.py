@@ -24,7 +24,7 @@ def combined(name: str, rows: Any, other: Any, *args: Any, meta: Any, **options:
     if isinstance(other, Collection):
         if is_beside(rows, other):
             return row_by_row(name, rows, (other, *args), options, meta)
-        if _row_ids.are_alike(*map(_row_ids.index_if_lazy, (rows, other))):
+        if _row_ids.have_alike_indexes(rows, other):
             made = combined(name, *map(_row_ids.indexed_by_ids, (rows, other)), *args, meta=meta, **options)
             return _row_ids.with_row_numbers(made, rows, other)
     _row_ids.warn_if_indexes_restart(f"{name}()", rows, other)

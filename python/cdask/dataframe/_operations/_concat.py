@@ -176,10 +176,12 @@ def concatenated(lazy: list[Any], side_by_side: bool, join: str, ignore_index: b
     if not side_by_side and not ignore_index and have_other_levels(lazy):
         return by_levels_as_columns(lazy, join)
     is_join = side_by_side and any(have_other_rows(lazy[0], one) for one in lazy[1:])
-    if is_join and _row_ids.have_moved_apart(*lazy):
+    if is_join and _row_ids.need_ids(*lazy):
         return joined_by_row_ids(lazy, join)
     if is_join and (joined := concat_by_partition(lazy, join)) is not None:
         return joined
+    if is_join and _row_ids.have_alike_indexes(*lazy):
+        return joined_by_row_ids(lazy, join)
     if is_join:
         _row_ids.warn_if_indexes_restart("concat(axis=1)", *lazy)
     if is_join or not (side_by_side or ignore_index):

@@ -51,7 +51,7 @@ def aligned(left: Any, right: Any, level: Any = None) -> tuple[Any, Any]:
     """_level_alignment.aligned() for any index."""
     if not isinstance(left, RowsBase) or not have_other_rows(left, right):
         return left, right
-    if _row_ids.have_moved_apart(left, right) and left._names() and right._names():
+    if _row_ids.need_ids(left, right) and left._names() and right._names():
         ours, theirs = numbered(left, "left"), numbered(right, "right")
         both = _concat.joined_by_row_ids([ours, theirs], "outer")
         return named_like(both, left, ours), named_like(both, right, theirs)

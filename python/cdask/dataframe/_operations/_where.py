@@ -54,7 +54,7 @@ def with_pandas(name: str, rows: Any, args: tuple, options: dict[str, Any], meta
     inferred = described(rows, rows._example()) if meta is None and is_categorical(rows) else None
     args = tuple(paired_if_index(rows, one) for one in args)
     if (others := [one for one in args if isinstance(one, RowsBase)]) and any(have_other_rows(rows, one) for one in others) \
-            and _row_ids.have_moved_apart(rows, *others):
+            and _row_ids.need_ids(rows, *others):
         args = tuple(_row_ids.indexed_by_ids(one) if isinstance(one, RowsBase) else one for one in args)
         return _row_ids.placed_beside(rows, with_pandas(name, _row_ids.indexed_by_ids(rows), args, options, meta))
     args = tuple(with_matching_positions(name, rows, one, i == 0) for i, one in enumerate(args))
