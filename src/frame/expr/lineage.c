@@ -7,11 +7,6 @@
 #include "frame/expr/origins.h"
 #include "frame/ops/join/join.h"
 
-static bool passes_values(const struct regroup *regroup)
-{
-    return regroup->operator->kind != OPERATOR_BARRIER || regroup->operator->passes_columns;
-}
-
 /* ---- None ---- */
 
 static bool output_has_none(const struct col *column, const struct regroup *regroup)
@@ -190,7 +185,7 @@ static void search_output(struct search *search, const struct col *column, struc
     bool keeps_nulls = step->repartitions || step->kind == OPERATOR_CONCAT ||
                        step->kind == OPERATOR_RESET_INDEX || step->listing != LISTS_NONE;
     bool adds_nulls = nulls_are_added(column);
-    if (adds_nulls || !passes_values(regroup))
+    if (adds_nulls || !operator_passes_columns(step))
         add_origin(search, path, adds_nulls);
     for (int32_t i = 0; i < regroup->ninputs; i++) {
         const struct col *input = origin_in_input(regroup, column->number, i);
@@ -293,15 +288,6 @@ static dk_frame without_columns(dk_frame x)
     return frame_new(x.dk, SHAPE_FRAME, all->rows, 0, all->names, all->columns);
 }
 
-static dk_frame rows_before_functions(dk_frame x)
-{
-    const struct dk_expression *all = x.expression;
-    const struct rowset *rows = all->rows;
-    while (rows->kind == ROWS_FILTER || rows->kind == ROWS_MAP || rows->is_beside)
-        rows = rows->left;
-    return frame_new(x.dk, SHAPE_FRAME, rows, 0, all->names, all->columns);
-}
-
 static dk_frame columns_with_none(dk_frame x)
 {
     const struct dk_expression *all = x.expression;
@@ -360,8 +346,6 @@ dk_frame lineage_call(const char *name, const dk_frame *inputs, size_t ninputs)
         return marked_frame(x, LINEAGE_NONE);
     if (has_rows && strcmp(name, "set_passed") == 0)
         return marked_frame(x, LINEAGE_PASSED);
-    if (has_rows && strcmp(name, "origin") == 0)
-        return rows_before_functions(x);
     if (has_rows && strcmp(name, "set_cast") == 0)
         return marked_frame(x, LINEAGE_CAST);
     if ((has_rows || shape == SHAPE_SCALAR) && strcmp(name, "with_none") == 0)
