@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the results of one `make bench` into the tables of docs/performance.md and README.md.
+"""Writes the results of one `make bench` into the tables of the manual and the README.
 
 A table stands between the lines <!-- bench: NAME --> and <!-- end -->, where NAME is a function of this file.
 """
@@ -22,7 +22,7 @@ from rows.pipelines import RATIO_HEADS, ratio_rows
 from rows.simulated import JOB_FIGURES
 from tables import markdown_table
 
-PAGES = (ROOT / "docs/performance.md", ROOT / "README.md")
+PAGES = (ROOT / "docs/performance.md", ROOT / "docs/reference/benchmarks.md", ROOT / "README.md")
 ENGINES = ("cdask", "Polars", "DuckDB")
 Results = dict[str, Any]
 TABLES: dict[str, Callable[[Results], str]] = {}

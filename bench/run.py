@@ -43,7 +43,7 @@ ROWS = {"spread": frames.measure_spread, "memory": frames.measure_spread, "persi
         "arrays": arrays.measure_arrays,
         "simulated": simulated.measure_simulated, "core": core.measure_core, "growth": growth.measure_growth}
 
-# The rows of docs/performance.md.
+# The rows of docs/performance.md and docs/reference/benchmarks.md.
 DEFAULT_ROWS = ("example,spread,memory,filter,questions,kernels,functions,nested,tpch,tpch_types,page_views,lakehouse,remote,tasks,"
                 "processes,python,python_tasks,cluster,transfer,small_workers,local_cluster,collections,simulated,parallelism,"
                 "tpcds,accelerate,pipelines,network,arrays")

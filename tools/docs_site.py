@@ -48,7 +48,7 @@ SCORER = """var Scorer = {
   score: ([page, title, , description, score]) => {
     if (/parameter/.test(description ?? "")) return score - 100;
     if (page.startsWith("src/") || page.startsWith("python/")) return score - 10;
-    if (page === "docs/performance") return score - 4; // it has a heading for each topic
+    if (page === "docs/reference/benchmarks") return score - 4; // it has a heading for each topic
     if (!page.startsWith("docs/") && page !== "index") return score;
     const stemmer = new Stemmer();
     const words = (text) => (text.toLowerCase().match(/[a-z0-9]+/g) ?? [])

@@ -140,6 +140,15 @@ def test_picture(folder: pathlib.Path) -> None:
         assert days.get("d", "").count("M") == ndays
 
 
+def test_benchmark_tables() -> None:
+    """bench/manual.py has a place for each of its tables, and rewrites every page that has one."""
+    program = "import manual; print(*manual.TABLES); print(*manual.PAGES, sep='\\n')"
+    tables, *written = run(ROOT / "bench", sys.executable, "-c", program).stdout.splitlines()
+    marked = {str(page): names for page in PAGES if (names := re.findall(r"<!-- bench: (\w+) -->", page.read_text()))}
+    assert marked.keys() == set(written)
+    assert set().union(*marked.values()) == set(tables.split())
+
+
 def anchors(page: pathlib.Path) -> set[str]:
     titles = re.findall(r"^#+ (.*)", page.read_text(), re.MULTILINE)
     return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles}
