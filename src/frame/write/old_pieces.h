@@ -1,6 +1,6 @@
-/* Releases up to 0.2.1769 wrote a large partition as several files (src/io/README.md). A write that
- * replaces the first of them removes the others. It is refused if that might lose or double rows.
- */
+/* Releases up to 0.2.1769 wrote a large partition as several files (src/io/parquet/README.md). A
+ * write that replaces the first of them removes the others. It is refused if that might lose or
+ * double rows. */
 #ifndef FRAME_WRITE_OLD_PIECES_H
 #define FRAME_WRITE_OLD_PIECES_H
 

@@ -1,4 +1,4 @@
-/* A journal as bytes. ../README.md lists the versions. */
+/* A journal as bytes. README.md lists the versions. */
 #ifndef IO_COMMIT_JOURNAL_FORMAT_H
 #define IO_COMMIT_JOURNAL_FORMAT_H
 

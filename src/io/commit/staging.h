@@ -9,7 +9,7 @@
  *
  * The area of a folder lies beside it, where no reader of the folder looks. It lies inside if the
  * folder is a mount point, or its parent cannot be written to. The area of a single file lies in
- * the file's folder. ../README.md describes the protocol. */
+ * the file's folder. README.md describes the protocol. */
 #ifndef IO_COMMIT_STAGING_H
 #define IO_COMMIT_STAGING_H
 

@@ -24,7 +24,7 @@ struct commit_step {
     int64_t nbytes;     /* that the file has afterwards */
     int64_t old_nbytes; /* of STEP_EXTEND */
     /* Of STEP_ADD, to tell its file from another program's. Unlike an inode number, these survive a
-     * copy to another file system, and change when the file is rewritten in place. ../README.md
+     * copy to another file system, and change when the file is rewritten in place. README.md
      * says what a commit by copies keeps in them. */
     union {
         int64_t mtime_ns;      /* 0: any */
