@@ -47,7 +47,7 @@ SCORER = """var Scorer = {
   title: 15, partialTitle: 7, term: 5, partialTerm: 2,
   score: ([page, title, , description, score]) => {
     if (/parameter/.test(description ?? "")) return score - 100;
-    if (page.startsWith("src/") || page.startsWith("python/")) return score - 10;
+    if (/^(src|python|tests)\\//.test(page)) return score - 10;
     if (page === "docs/reference/benchmarks") return score - 4; // it has a heading for each topic
     if (!page.startsWith("docs/") && page !== "index") return score;
     const stemmer = new Stemmer();
