@@ -1,4 +1,4 @@
-"""Calls of release e2558cf that today's signatures refuse or would misread. docs/upgrading.md lists them.
+"""Calls of release e2558cf that today's signatures refuse or would misread. docs/compatibility.md lists them.
 
 A call keeps today's meaning unless only e2558cf accepted it, or the type of a positional argument shows that it was written
 for e2558cf.
