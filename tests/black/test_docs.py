@@ -19,7 +19,7 @@ pytestmark = pytest.mark.always
 
 MANUAL = sorted((ROOT / "docs").rglob("*.md"))
 PAGES = [ROOT / "README.md", ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md", *MANUAL]
-NOTES = [ROOT / "python/README.md", *sorted(ROOT.glob("src/**/README.md"))]
+NOTES = [ROOT / "python/README.md", ROOT / "tests/README.md", *sorted(ROOT.glob("src/**/README.md"))]
 NDAYS = 52
 FENCE = re.compile(r"^(<!-- not run: .*? -->\n)?```(\w+)\n(.*?)^```\n(?:\n```text\n(.*?)^```)?", re.MULTILINE | re.DOTALL)
 COMPILERS = {"c": ["cc", "-std=c11"], "cpp": ["c++", "-std=c++11"]}
@@ -138,6 +138,15 @@ def test_picture(folder: pathlib.Path) -> None:
         days = ElementTree.parse(path).find("{*}path[@class='days']")
         assert days is not None
         assert days.get("d", "").count("M") == ndays
+
+
+def test_benchmark_tables() -> None:
+    """bench/manual.py has a place for each of its tables, and rewrites every page that has one."""
+    program = "import manual; print(*manual.TABLES); print(*manual.PAGES, sep='\\n')"
+    tables, *written = run(ROOT / "bench", sys.executable, "-c", program).stdout.splitlines()
+    marked = {str(page): names for page in PAGES if (names := re.findall(r"<!-- bench: (\w+) -->", page.read_text()))}
+    assert marked.keys() == set(written)
+    assert set().union(*marked.values()) == set(tables.split())
 
 
 def anchors(page: pathlib.Path) -> set[str]:
