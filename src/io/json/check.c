@@ -113,6 +113,10 @@ static bool fits_checked(struct checker *checker, int32_t number, const struct j
 {
     const struct json_checked_column *checked = &checker->check->columns[number];
     const struct json_column *column = &checker->check->source->columns[number];
+    if (checked->dates && json_dates_change(checked->dates, value))
+        return false;
+    if (column->is_given)
+        return true;
     if (value->kind == JSON_NULL || checked->fits_only_null)
         return value->kind == JSON_NULL;
     if (column->nested)
@@ -158,7 +162,8 @@ static dk_status check_ranges(struct checker *checker)
     const struct vector *ranges = &checker->check->ranges;
     int32_t count = 0;
     for (int32_t i = 0; i < source->ncolumns; i++)
-        if (!source->columns[i].is_given && source->columns[i].type != DK_TEXT)
+        if (checker->check->columns[i].dates ||
+            (!source->columns[i].is_given && source->columns[i].type != DK_TEXT))
             checker->columns[count++] = i;
     dk_status status = json_splitter_init(&checker->splitter, source, checker->columns, count);
     while (status == DK_OK) {

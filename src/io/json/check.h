@@ -20,6 +20,7 @@ enum json_access { JSON_PLAIN, JSON_COMPRESSED, JSON_REMOTE };
 
 struct json_checked_column {
     const struct nested_type *tree; /* of a nested column */
+    const struct json_dates *dates; /* of the sample, if they are open */
     bool fits_only_null;            /* any value may change its type */
     bool fits_only_words;           /* such as "NaN": any other number settles its type */
     atomic_bool has_misfit;

@@ -6,14 +6,12 @@
 #include "base/warnings.h"
 #include "base/plain.h"
 #include "base/utf8.h"
-#include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/types.h"
 #include "io/csv/error.h"
 #include "io/json/check.h"
 #include "io/json/logical.h"
 #include "io/json/nested.h"
-#include "platform/libc.h"
 
 /* What the values of a column have shown so far. */
 struct seen {
@@ -22,20 +20,16 @@ struct seen {
     size_t nnumbers; /* texts that are numbers included */
     size_t nwords;   /* texts that are no numbers */
     size_t nbools;
-    size_t ntimes; /* texts that are dates */
-    size_t nlate;  /* numbers that may be dates */
-    int ahead;     /* of UTC, in seconds, as the first date with an offset says */
-    bool has_offset, lacks_offset, offset_varies;
     bool has_nested;
-    bool has_fraction; /* a number is not whole, or a date has more than six decimals */
+    bool has_fraction; /* a number is not whole */
     bool has_point;    /* a number is written with a point or an exponent */
     bool has_negative;
     bool has_clear_number; /* one that is no string such as "NaN" or "inf" */
-    bool has_far;          /* a date is outside the range of nanoseconds */
     bool is_large;         /* a whole number does not fit into int64 */
     bool is_huge;          /* nor into uint64 */
     bool is_confirmed;     /* all checked lines fit the type of the sample */
     double greatest;
+    struct json_dates dates;
     struct nested_type tree; /* if the options ask for it */
 };
 
@@ -86,9 +80,8 @@ static void see_number(struct seen *seen, const struct json_value *value, double
     uint64_t large;
     seen->nnumbers++;
     seen->has_clear_number |= value->kind == JSON_NUMBER || isfinite(number);
-    seen->has_fraction |= number != trunc(number);
+    seen->has_fraction |= !isnan(number) && number != trunc(number);
     seen->has_negative |= number < 0;
-    seen->nlate += number > JSON_LEAST_TIME && number < (double)INT64_MAX;
     seen->greatest = number > seen->greatest && !isinf(number) ? number : seen->greatest;
     for (uint32_t i = 0; i < value->nbytes; i++)
         seen->has_point |= value->text[i] == '.' || (value->text[i] | 0x20) == 'e';
@@ -98,44 +91,18 @@ static void see_number(struct seen *seen, const struct json_value *value, double
     seen->is_huge |= !json_read_uint(value, &large);
 }
 
-static bool has_nanoseconds(const struct json_value *date)
-{
-    const char *end = date->text + date->nbytes, *point = memrchr(date->text, '.', date->nbytes);
-    int ndigits = 0;
-    while (point && ++point < end && *point >= '0' && *point <= '9')
-        ndigits++;
-    return ndigits > 6;
-}
-
-static void see_date(struct seen *seen, const struct json_value *value)
-{
-    int ahead;
-    seen->ntimes++;
-    seen->has_fraction |= has_nanoseconds(value);
-    if (!date_find_offset(value->text, value->nbytes, &ahead)) {
-        seen->lacks_offset = true;
-        return;
-    }
-    seen->offset_varies |= seen->has_offset && ahead != seen->ahead;
-    seen->has_offset = true;
-    seen->ahead = ahead;
-}
-
 static void see_value(struct seen *seen, const struct json_value *value)
 {
     double number;
-    int64_t ns;
     if (value->kind == JSON_NULL)
         return;
     seen->nbools += value->kind == JSON_TRUE || value->kind == JSON_FALSE;
     seen->ntexts += value->kind == JSON_TEXT;
     seen->has_nested |= value->kind == JSON_NESTED;
-    bool is_near = value->kind == JSON_TEXT && json_read_time(value, 0, &ns);
-    bool is_far = !is_near && json_is_far_time(value);
-    seen->has_far |= is_far;
-    if (is_near || is_far)
-        see_date(seen, value);
-    if ((value->kind == JSON_NUMBER || value->kind == JSON_TEXT) && json_read_float(value, &number))
+    bool is_number =
+        (value->kind == JSON_NUMBER || value->kind == JSON_TEXT) && json_read_float(value, &number);
+    json_dates_see(&seen->dates, value, is_number ? &number : NULL);
+    if (is_number)
         see_number(seen, value, number);
     else
         seen->nwords += value->kind == JSON_TEXT;
@@ -244,7 +211,7 @@ static int64_t unit_of(double greatest)
 
 /* Dates that all tell the same offset from UTC have its zone. Others have no type in common and are
  * text, as in pandas. */
-static dk_type type_of_dates(const struct seen *seen, dk_type date_type)
+static dk_type type_of_dates(const struct json_dates *seen, dk_type date_type)
 {
     dk_type type = date_type ? date_type : DK_TIMESTAMP;
     int32_t zone = seen->has_offset ? zone_of_offset(seen->ahead) : 0;
@@ -266,16 +233,15 @@ static void choose_type(struct json_column *column, const struct seen *seen, dk_
         column->type = DK_BOOL;
     if (has_words)
         column->type = DK_TEXT;
-    column->unit_ns = nvalues && !seen->ntexts ? unit_of(seen->greatest) : 0;
-    if (!is_name_of_dates(column->name) || seen->has_nested || seen->nbools ||
-        (seen->has_far && !type_is_wide(date_type)))
+    const struct json_dates *dates = &seen->dates;
+    column->unit_ns = json_dates_have_epochs(dates) ? unit_of(seen->greatest) : 0;
+    column->orders = json_dates_orders(dates);
+    if (!is_name_of_dates(column->name) || !json_dates_are_all(dates) ||
+        json_dates_have_both_orders(dates) || (dates->has_far && !type_is_wide(date_type)))
         return;
-    bool are_texts = seen->ntexts && seen->ntimes == seen->ntexts && seen->nnumbers == 0;
-    bool are_numbers = !seen->ntexts && seen->nnumbers && seen->nlate == seen->nnumbers;
-    bool is_fine = seen->has_fraction || column->unit_ns == 1;
-    column->ahead = seen->ahead;
-    if (are_texts || are_numbers)
-        column->type = type_of_dates(seen, is_fine ? DK_TIMESTAMP : type_narrowed(date_type));
+    bool is_fine = seen->has_fraction || dates->has_nanoseconds || column->unit_ns == 1;
+    column->ahead = dates->ahead;
+    column->type = type_of_dates(dates, is_fine ? DK_TIMESTAMP : type_narrowed(date_type));
 }
 
 static dk_status give_type(struct json_source *source, struct json_column *columns,
@@ -301,7 +267,7 @@ static dk_status give_type(struct json_source *source, struct json_column *colum
 static dk_status make_columns(struct json_source *source, const struct vector *seen, size_t nlines,
                               const dk_json_options *options, dk_error *err)
 {
-    const struct seen *all = seen->data;
+    struct seen *all = seen->data;
     const struct json_column *sampled = source->columns;
     struct json_column *columns = arena_calloc(&source->arena, seen->count * sizeof(*columns));
     if (!columns)
@@ -310,6 +276,8 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
     source->ncolumns = (int32_t)seen->count;
     for (size_t i = 0; i < seen->count; i++) {
         columns[i].name = all[i].name;
+        if (!all[i].is_confirmed)
+            all[i].dates.has_nulls = all[i].dates.nvalues < nlines;
         choose_type(&columns[i], &all[i], options->date_type);
         columns[i].has_sampled_nulls =
             all[i].is_confirmed
@@ -328,7 +296,7 @@ static dk_status make_columns(struct json_source *source, const struct vector *s
             if ((options->dtype[i].name != NULL) == named)
                 DK_TRY(give_type(source, columns, &options->dtype[i], err));
     for (size_t i = 0; i < seen->count; i++)
-        json_widen(&columns[i], all[i].has_far || type_is_wide(options->date_type),
+        json_widen(&columns[i], all[i].dates.has_far || type_is_wide(options->date_type),
                    all[i].greatest);
     return DK_OK;
 }
@@ -371,10 +339,17 @@ static dk_status see_checked_lines(struct inference *inference, struct json_chec
     struct seen *all = inference->columns.data;
     size_t count = inference->nsampled = inference->columns.count;
     for (size_t i = 0; i < count; i++) {
+        const struct json_column *column = &inference->source->columns[i];
         bool is_empty = !all[i].nnumbers && !all[i].nbools && !all[i].ntexts && !all[i].has_nested;
         check->columns[i].tree = &all[i].tree;
         check->columns[i].fits_only_null = is_empty && is_name_of_dates(all[i].name);
-        check->columns[i].fits_only_words = all[i].nnumbers && !all[i].has_clear_number;
+        check->columns[i].fits_only_words =
+            all[i].nnumbers && !all[i].has_clear_number && !json_has_times(column);
+        bool may_be_dates =
+            json_has_times(column) ||
+            (column->type == DK_INT64 && !column->is_given && is_name_of_dates(column->name));
+        if (may_be_dates && json_dates_are_open(&all[i].dates))
+            check->columns[i].dates = &all[i].dates;
     }
     DK_TRY(json_check_run(check, inference->access, sample));
     for (size_t i = 0; i < count; i++)
@@ -408,15 +383,43 @@ static dk_status correct_columns(struct inference *inference, const dk_json_opti
     return DK_OK;
 }
 
-/* Without other numbers, "INF" may be a log level, and "ERR" may follow in unchecked lines. */
+/* Without other numbers, "INF" may be a log level, and "ERR" may follow in unchecked lines. Any
+ * string may follow empty ones. */
 static void keep_words_as_strings(const struct inference *inference)
 {
     const struct seen *all = inference->columns.data;
     for (int32_t i = 0; i < inference->source->ncolumns; i++) {
         struct json_column *column = &inference->source->columns[i];
-        if (column->type == DK_FLOAT64 && !column->is_given && all[i].nnumbers &&
-            !all[i].has_clear_number)
+        bool is_doubtful = column->type == DK_FLOAT64
+                               ? all[i].nnumbers && !all[i].has_clear_number
+                               : json_has_times(column) && json_dates_are_blank(&all[i].dates);
+        if (is_doubtful && !column->is_given)
             column->type = DK_TEXT;
+    }
+}
+
+static void warn_of_orders(const struct inference *inference)
+{
+    const struct json_source *source = inference->source;
+    const struct seen *all = inference->columns.data;
+    for (int32_t i = 0; i < source->ncolumns; i++) {
+        const struct json_column *column = &source->columns[i];
+        const struct json_dates *dates = &all[i].dates;
+        if (json_has_times(column) && json_dates_assumed(dates) &&
+            inference->nwhole < source->files->nfiles)
+            warnings_tell(
+                source->files->warnings,
+                "column '%s': the dates are read with the month first, as the sample does "
+                "not tell day and month apart. Pass a larger sample=, or "
+                "dtype={'%s': 'str'} and convert them with to_datetime(format=...)",
+                column->name, column->name);
+        if (!column->is_given && is_name_of_dates(column->name) && json_dates_are_all(dates) &&
+            json_dates_have_both_orders(dates))
+            warnings_tell(source->files->warnings,
+                          "column '%s' is read as strings, because some of its dates have the day "
+                          "first and others the month. Pass dtype={'%s': 'str'}, and convert each "
+                          "kind with to_datetime(format=...)",
+                          column->name, column->name);
     }
 }
 
@@ -439,6 +442,8 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
         status = correct_columns(&inference, options, sample, err);
     if (status == DK_OK && inference.nwhole < nfiles)
         keep_words_as_strings(&inference);
+    if (status == DK_OK)
+        warn_of_orders(&inference);
     text_deinit(&inference.name);
     vector_deinit(&inference.columns);
     return status;

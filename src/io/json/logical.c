@@ -8,13 +8,6 @@
 
 #define YEAR_10000_NS 253402300800e9
 
-bool json_is_far_time(const struct json_value *value)
-{
-    int64_t ns = 0;
-    return value->kind == JSON_TEXT && value->nbytes > 4 && value->text[4] == '-' &&
-           date_read_alone(value->text, value->nbytes, &ns) == DATE_OUTSIDE;
-}
-
 void json_widen(struct json_column *column, bool is_wanted, double greatest)
 {
     if (is_wanted && type_is_temporal(column->type))
@@ -30,17 +23,16 @@ void json_widen(struct json_column *column, bool is_wanted, double greatest)
 static bool read_time(const struct json_column *column, const struct json_value *value,
                       struct word text, int128 *ns)
 {
-    int64_t units = 0;
-    int ahead = 0;
-    if (value->kind == JSON_NUMBER) {
-        bool is_read = column->unit_ns && json_read_int(value, &units);
-        *ns = (int128)units * column->unit_ns;
-        return is_read;
+    struct json_date date = {.ns = 0};
+    if (!json_read_time(column, value, &date)) {
+        if (value->kind != JSON_TEXT || wide_time_parse(text, 0, &date.ns, NULL) != DK_OK)
+            return false;
+        date.has_offset = date_find_offset(text.bytes, text.nbytes, &date.ahead);
     }
-    if (wide_time_parse(text, 0, ns, NULL) != DK_OK)
-        return false;
-    bool has_offset = date_find_offset(text.bytes, text.nbytes, &ahead);
-    return type_zone(type_plain(type_narrowed(column->type))) ? has_offset : !ahead;
+    *ns = date.ns;
+    if (value->kind == JSON_NUMBER)
+        return true;
+    return type_zone(type_plain(type_narrowed(column->type))) ? date.has_offset : !date.ahead;
 }
 
 static dk_status refuse(const struct json_column *column, const struct json_value *value,
@@ -57,7 +49,7 @@ static dk_status append_value(const struct json_column *column, const struct jso
 {
     struct word text = {value->text, value->nbytes};
     int128 ns = 0;
-    if (value->kind == JSON_NULL)
+    if (json_is_missing(column, value))
         return vec_append_null(out);
     if (value->has_escapes) {
         scratch->length = 0;

@@ -4,9 +4,6 @@
 
 #include "io/json/plan.h"
 
-/* Whether the value is a string with a date outside the range of nanoseconds. */
-bool json_is_far_time(const struct json_value *value);
-
 /* Makes a column of timestamps wide if `is_wanted`. Numbers in a wide column count the coarsest
  * unit in which `greatest`, that of the sample, is before the year 10000. */
 void json_widen(struct json_column *column, bool is_wanted, double greatest);

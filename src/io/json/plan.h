@@ -5,15 +5,18 @@
 #include "base/arena.h"
 #include "base/json_line.h"
 #include "column/kernels/temporal/datetime.h"
+#include "column/logical/types.h"
 #include "io/csv/cells_logical.h"
 #include "io/csv/input.h"
 #include "io/json.h"
+#include "io/json/dates.h"
 
 struct json_column {
     const char *name;
     dk_type type;
-    int64_t unit_ns; /* of timestamps that are numbers; 0: they are texts */
+    int64_t unit_ns; /* of timestamps that are numbers; 0: all are strings */
     int32_t ahead;   /* of timestamps with a zone that was inferred: their UTC offset, in seconds */
+    struct json_orders orders;         /* of day and month in its strings */
     const char *nested;                /* the name of its nested type; NULL: it is flat */
     bool is_given;                     /* the type is the caller's, and not that of the sample */
     bool has_sampled_nulls;            /* see io/source.h */
@@ -42,6 +45,7 @@ struct json_reader {
     size_t filled;
     size_t at; /* the next line */
     bool at_end;
+    int64_t measured; /* the end of the last long line, in the decoded file */
 };
 
 /* What csv_float_fast() and json_split() may look at behind a line. */
@@ -64,14 +68,21 @@ static inline int64_t json_reader_offset(const struct json_reader *reader, const
     return reader->offset + (byte - reader->bytes);
 }
 
-/* Numbers are taken for dates if they are later than this many units since 1970. */
-#define JSON_LEAST_TIME 31536000
-
 /* The types that a column can have. */
 static inline bool json_has_type(dk_type type)
 {
     return type == DK_BOOL || type == DK_INT64 || type == DK_UINT64 || type == DK_FLOAT64 ||
            type == DK_TEXT || type_base(type) == DK_TIMESTAMP || csv_is_converted(type);
+}
+
+static inline bool json_has_times(const struct json_column *column)
+{
+    return !column->nested && type_base(type_narrowed(column->type)) == DK_TIMESTAMP;
+}
+
+static inline bool json_is_missing(const struct json_column *column, const struct json_value *value)
+{
+    return value->kind == JSON_NULL || (json_date_is_blank(value) && json_has_times(column));
 }
 
 /* Finds the columns, but for those types that `options` give.   (infer.c) */
@@ -83,8 +94,10 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
 bool json_read_int(const struct json_value *value, int64_t *out);
 bool json_read_uint(const struct json_value *value, uint64_t *out);
 bool json_read_float(const struct json_value *value, double *out);
-/* Whether it is a date that begins with the year, or a number of units since 1970. */
-bool json_read_time(const struct json_value *value, int64_t unit_ns, int64_t *out_ns);
+/* Whether it is a date in the column's order of day and month, or a number of its units since 1970.
+ */
+bool json_read_time(const struct json_column *column, const struct json_value *value,
+                    struct json_date *out);
 /* Whether a column of bools, numbers or timestamps takes a value that is not null. */
 bool json_fits(const struct json_column *column, const struct json_value *value,
                struct timestamp_cache *last_day);

@@ -7,7 +7,6 @@
 
 #include "base/warnings.h"
 #include "column/kernels/strings/words.h"
-#include "column/kernels/temporal/date_text.h"
 #include "column/kernels/temporal/zone.h"
 #include "column/logical/types.h"
 #include "io/csv/blocks.h"
@@ -198,21 +197,27 @@ dk_status json_scan_next(struct source_scan *self, int64_t max_rows, int64_t *nr
 static const char *advise_type(const struct json_column *column, const struct json_value *value)
 {
     double number;
-    int64_t ns;
-    int ahead;
+    struct json_date date;
     bool has_date_strings = type_base(column->type) == DK_TIMESTAMP && !column->unit_ns;
     bool is_number = json_read_float(value, &number) && (isfinite(number) || !has_date_strings);
-    if (type_base(column->type) != DK_TIMESTAMP || !json_read_time(value, column->unit_ns, &ns))
+    if (type_base(column->type) != DK_TIMESTAMP || !json_read_time(column, value, &date) ||
+        json_date_is_far(&date))
         return is_number ? "float64" : "str";
     int32_t zone = type_zone(column->type);
-    bool has_offset =
-        value->kind == JSON_TEXT && date_find_offset(value->text, value->nbytes, &ahead);
-    if (has_offset != (zone != 0))
+    if (date.has_offset != (zone != 0))
         return "str";
-    if (has_offset && !column->is_given && ahead != column->ahead)
+    if (date.has_offset && !column->is_given && date.ahead != column->ahead)
         zone = zone_of_offset(0);
-    enum time_unit unit = ns % type_unit_ns(column->type) ? UNIT_NS : type_unit(column->type);
+    enum time_unit unit = date.ns % type_unit_ns(column->type) ? UNIT_NS : type_unit(column->type);
     return dk_type_name(time_type(DK_TIMESTAMP, unit, zone));
+}
+
+static bool is_far_date(const struct json_value *value)
+{
+    struct json_date date;
+    double number;
+    return !json_read_float(value, &number) && json_date_read(value, 0, &date) &&
+           json_date_is_far(&date);
 }
 
 static dk_status fail_logical(const struct json_scan *scan, const struct json_column *column,
@@ -234,7 +239,7 @@ static dk_status fail(const struct json_scan *scan, int32_t place, int64_t row, 
     (void)csv_error_shown(value->text, value->nbytes, shown);
     if (csv_is_converted(column->type))
         return fail_logical(scan, column, value, row, err);
-    if (type_base(column->type) == DK_TIMESTAMP && json_is_far_time(value))
+    if (type_base(column->type) == DK_TIMESTAMP && is_far_date(value))
         return csv_error_at(err, DK_EPARSE, scan->source->files, scan->file, scan->offsets[row],
                             "column '%s': '%s' is outside of 1677 to 2262: choose a wide "
                             "date_type, or pass dtype={'%s': 'str'}",

@@ -35,7 +35,9 @@ static void make_token(struct json_source *source)
     struct token token = token_mix(csv_source_token(source->files), token_of_text("json"));
     for (int32_t i = 0; i < source->ncolumns; i++) {
         const struct json_column *column = &source->columns[i];
-        const int64_t parts[4] = {column->type, column->unit_ns, column->ahead, column->is_given};
+        const int64_t parts[] = {
+            column->type,     column->unit_ns,          column->ahead,
+            column->is_given, column->orders.day_first, column->orders.month_first};
         token = token_mix(token, token_of_text(column->name));
         token = column->nested ? token_mix(token, token_of_text(column->nested)) : token;
         if (column->numbers)
@@ -210,6 +212,8 @@ static dk_status write_source(const struct source *self, struct writer *out, dk_
         writer_u32(out, (uint32_t)source->columns[i].type);
         writer_i64(out, source->columns[i].unit_ns);
         writer_u32(out, (uint32_t)source->columns[i].ahead);
+        writer_u8(out, source->columns[i].orders.day_first);
+        writer_u8(out, source->columns[i].orders.month_first);
         writer_u8(out, source->columns[i].is_given);
         writer_text(out, source->columns[i].nested);
     }
@@ -223,6 +227,8 @@ static dk_status read_column(struct json_source *source, struct cursor *cursor,
     column->type = (dk_type)cursor_u32(cursor);
     column->unit_ns = cursor_i64(cursor);
     column->ahead = (int32_t)cursor_u32(cursor);
+    column->orders.day_first = cursor_u8(cursor);
+    column->orders.month_first = cursor_u8(cursor);
     column->is_given = cursor_u8(cursor) != 0;
     const char *nested = cursor_text(cursor);
     if (!name || cursor->overrun ||

@@ -4,7 +4,6 @@
 
 #include "base/plain.h"
 #include "base/utf8.h"
-#include "column/kernels/temporal/date_text.h"
 #include "column/logical/types.h"
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
@@ -139,17 +138,32 @@ static bool scale_fraction(double units, int64_t unit_ns, int64_t *out_ns)
            !__builtin_add_overflow(*out_ns, (int64_t)(fraction * scale), out_ns);
 }
 
-bool json_read_time(const struct json_value *value, int64_t unit_ns, int64_t *out_ns)
+static bool read_epoch(const struct json_value *value, int64_t unit_ns, struct json_date *out)
 {
-    int64_t units;
+    int64_t whole = 0;
     double number;
-    if (value->kind == JSON_TEXT && !value->has_escapes)
-        return date_read_alone(value->text, value->nbytes, out_ns) == DATE_READ;
-    if (value->kind != JSON_NUMBER || !unit_ns)
+    *out = (struct json_date){.ns = 0};
+    if (!unit_ns || (value->kind != JSON_NUMBER && value->kind != JSON_TEXT))
         return false;
-    if (json_read_int(value, &units))
-        return !__builtin_mul_overflow(units, unit_ns, out_ns);
-    return json_read_float(value, &number) && scale_fraction(number, unit_ns, out_ns);
+    if (json_read_int(value, &whole))
+        out->ns = (int128)whole * unit_ns;
+    else if (json_read_float(value, &number) && scale_fraction(number, unit_ns, &whole))
+        out->ns = whole;
+    else
+        return false;
+    return true;
+}
+
+/* A string such as 20240131 is both. It is a number in a column that has been found to have such.
+ */
+bool json_read_time(const struct json_column *column, const struct json_value *value,
+                    struct json_date *out)
+{
+    if (!column->is_given && read_epoch(value, column->unit_ns, out))
+        return true;
+    if (json_date_read(value, column->orders.day_first, out))
+        return json_date_has_order(out, column->orders);
+    return read_epoch(value, column->unit_ns, out);
 }
 
 /* ---- columns ---- */
@@ -222,17 +236,27 @@ static dk_status convert_texts(const struct json_value *values, size_t stride, c
  * given the column its type if the UTC offset is another one, or if the number is too small. A zone
  * that the caller has given takes any offset. */
 static bool fits_column(const struct json_column *column, const struct json_value *value,
-                        int64_t ns)
+                        const struct json_date *date)
 {
-    int ahead = 0;
-    if (ns % type_unit_ns(column->type))
+    int64_t ns = (int64_t)date->ns;
+    int64_t units;
+    if (json_date_is_far(date) || ns % type_unit_ns(column->type))
         return false;
-    if (value->kind != JSON_TEXT)
+    if (value->kind != JSON_TEXT || (column->unit_ns && json_read_int(value, &units)))
         return column->is_given || ns > JSON_LEAST_TIME * column->unit_ns;
-    bool has_offset = date_find_offset(value->text, value->nbytes, &ahead);
     if (type_zone(column->type))
-        return has_offset && (column->is_given || ahead == column->ahead);
-    return !has_offset || (column->is_given && !ahead);
+        return date->has_offset && (column->is_given || date->ahead == column->ahead);
+    return !date->has_offset || (column->is_given && !date->ahead);
+}
+
+static bool convert_time(const struct json_column *column, const struct json_value *value,
+                         int64_t *ns)
+{
+    struct json_date date;
+    if (!json_read_time(column, value, &date) || !fits_column(column, value, &date))
+        return false;
+    *ns = (int64_t)date.ns;
+    return true;
 }
 
 /* Constant divisors become multiplications. */
@@ -272,8 +296,7 @@ static bool convert_value(const struct json_column *column, const struct json_va
     case DK_FLOAT64:
         return json_read_float(value, &((double *)data)[i]);
     default:
-        return json_read_time(value, column->unit_ns, &((int64_t *)data)[i]) &&
-               fits_column(column, value, ((int64_t *)data)[i]);
+        return convert_time(column, value, &((int64_t *)data)[i]);
     }
 }
 
@@ -298,7 +321,7 @@ bool json_fits(const struct json_column *column, const struct json_value *value,
         double real;
     } converted;
     return convert_usual(column, value, last_day, &converted, 0) ||
-           convert_value(column, value, &converted, 0);
+           json_is_missing(column, value) || convert_value(column, value, &converted, 0);
 }
 
 dk_status json_convert(const struct json_column *column, const struct json_value *values,
@@ -316,7 +339,7 @@ dk_status json_convert(const struct json_column *column, const struct json_value
         const struct json_value *value = &values[(size_t)(rows ? rows[i] : i) * stride];
         if (convert_usual(column, value, &last_day, out->data, i))
             continue;
-        if (value->kind == JSON_NULL) {
+        if (json_is_missing(column, value)) {
             memset((char *)out->data + (size_t)i * type_nbytes(out->type), 0,
                    type_nbytes(out->type));
             vec_set_null(out, i);

@@ -28,6 +28,7 @@ from ._by_files import from_parts, lines_between, nbytes, read_files, reading, w
 from ._csv import column_types
 from ._csv_files import compression_name
 from ._file_systems import with_storage
+from ._json_dates import find_day_first, read_day_first
 from ._listing import list_files
 from ._storage import is_url, pinned, read_by, size_of
 from ._text_types import kind_of_dates, with_parsed_unit, with_wide_dates
@@ -127,8 +128,11 @@ def read_by_pandas(paths: Any, given: dict[str, Any], blocksize: Any, meta: Any,
                "repartition() the result")
     read: Callable[..., Any] = read_block if is_cut else read_whole
     parts: list[Any] = blocks_of(files, size_of_blocks(blocksize)) if is_cut else files
+    has_frames = options.get("typ", "frame") == "frame" and engine in ACCEPTED["engine"]
+    if has_frames and (day_first := find_day_first(read, parts, files, **arguments)):
+        read, arguments = read_day_first, {**arguments, "read_part": read, "day_first": day_first}
     files = [path for path, *_ in parts] if is_cut else files
-    has_records = options["orient"] == "records" and options.get("typ", "frame") == "frame" and engine in ACCEPTED["engine"]
+    has_records = has_frames and options["orient"] == "records"
     if has_records and meta is not None and as_meta(meta).ndim == 2:
         read, arguments = read_declared, {**arguments, "read": read, "columns": as_meta(meta).columns}
     elif has_records and meta is None and len(parts) > 1:

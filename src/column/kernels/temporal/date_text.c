@@ -23,6 +23,8 @@ struct pieces {
     bool has_half;   /* AM or PM */
     bool is_ctime;   /* the year stands behind the time */
     bool is_leap;    /* the second is 60 */
+    bool has_offset;
+    int ahead; /* of UTC, in seconds */
     int hour;
     int64_t seconds; /* since midnight in UTC */
     int64_t ns;
@@ -196,10 +198,16 @@ static bool take_half(struct rest *rest, struct pieces *out)
     return true;
 }
 
+static bool take_offset(struct rest *rest, struct pieces *out)
+{
+    out->has_offset = take_zone(rest, &out->ahead);
+    out->seconds -= out->ahead;
+    return out->has_offset;
+}
+
 /* What stands behind the date: T, blanks or a comma, the time, and perhaps a zone. */
 static bool take_time(struct rest *rest, struct pieces *out)
 {
-    int ahead = 0;
     bool is_apart = take(rest, 't');
     if (!is_apart) {
         take(rest, ',');
@@ -208,10 +216,7 @@ static bool take_time(struct rest *rest, struct pieces *out)
     if ((!is_apart && out->separator) || !take_clock(rest, out) || !take_half(rest, out))
         return false;
     take_blanks(rest);
-    if (rest->at < rest->end && !take_zone(rest, &ahead))
-        return false;
-    out->seconds -= ahead;
-    return true;
+    return rest->at == rest->end || take_offset(rest, out);
 }
 
 /* "Wed Jan 31 10:00:00 2024", as ctime() writes, and perhaps a zone behind it, as git does. */
@@ -219,7 +224,6 @@ static bool cut_ctime(const char *text, size_t nbytes, struct pieces *out)
 {
     struct rest rest = {text, text + nbytes};
     struct part *parts = out->parts;
-    int ahead = 0;
     *out = (struct pieces){.separator = ' ', .is_ctime = true};
     skip_weekday(&rest);
     if (!take_part(&rest, out, 0) || parts[0].ndigits || !take_blanks(&rest) ||
@@ -227,9 +231,8 @@ static bool cut_ctime(const char *text, size_t nbytes, struct pieces *out)
         out->nclocks < 2 || !take_blanks(&rest) || !take_part(&rest, out, 2) ||
         parts[2].ndigits != 4)
         return false;
-    if (take_blanks(&rest) && !take_zone(&rest, &ahead))
+    if (take_blanks(&rest) && !take_offset(&rest, out))
         return false;
-    out->seconds -= ahead;
     return rest.at == rest.end;
 }
 
@@ -315,19 +318,24 @@ void date_form_text(const struct date_form *form, char out[DATE_FORM_TEXT_MAX])
 /* Where year, month and day stand. */
 static const uint8_t PLACES[DATE_ORDER_COUNT][3] = {{0, 1, 2}, {2, 1, 0}, {2, 0, 1}};
 
-static enum date_result value_of(const struct date_form *form, const struct pieces *pieces,
-                                 int64_t *out_ns)
+static bool days_of(const struct date_form *form, const struct pieces *pieces, int64_t *days)
 {
     const uint8_t *places = PLACES[form->order];
     const struct part *year = &pieces->parts[places[0]];
     const struct part *month = &pieces->parts[places[1]];
     const struct part *day = &pieces->parts[places[2]];
-    int64_t days;
     if ((year->ndigits != 4 && year->ndigits != 2) || month->ndigits > 2 || day->ndigits > 2 ||
         !day->ndigits)
-        return DATE_NONE;
+        return false;
     int century = year->ndigits == 4 ? 0 : date_century_of(year->value);
-    if (!days_from_date(century + year->value, month->value, day->value, &days))
+    return days_from_date(century + year->value, month->value, day->value, days);
+}
+
+static enum date_result value_of(const struct date_form *form, const struct pieces *pieces,
+                                 int64_t *out_ns)
+{
+    int64_t days;
+    if (!days_of(form, pieces, &days))
         return DATE_NONE;
     return timestamp_from_days(days, pieces->seconds, pieces->ns, out_ns) ? DATE_READ
                                                                           : DATE_OUTSIDE;
@@ -374,7 +382,7 @@ size_t date_offset_length(const char *text, size_t nbytes, int *ahead)
     else
         return 0;
     for (size_t i = 8; i < at; i++) /* else the sign is one of those between year, month and day */
-        has_time |= text[i] == ':' || (text[i] | 0x20) == 't';
+        has_time |= text[i] == ':' || ((text[i] | 0x20) == 't' && !plain_is_letter(text[i - 1]));
     struct rest rest = {text + at, text + nbytes};
     bool is_zone = has_time && at < nbytes && take_zone(&rest, ahead) && rest.at == rest.end;
     return is_zone ? nbytes - at : 0;
@@ -390,6 +398,22 @@ enum date_result date_read_alone(const char *text, size_t nbytes, int64_t *out_n
         return DATE_NONE;
     struct date_form form = form_of(&pieces);
     return value_of(&form, &pieces, out_ns);
+}
+
+bool date_read_own_form(const char *text, size_t nbytes, bool prefers_day, struct date_reading *out)
+{
+    struct pieces pieces;
+    int64_t days;
+    if (!cut(text, nbytes, &pieces) || pieces.is_leap)
+        return false;
+    struct date_form form = form_of(&pieces);
+    if (form.is_assumed && prefers_day)
+        form.order = DATE_DAY_FIRST;
+    if (!days_of(&form, &pieces, &days))
+        return false;
+    *out = (struct date_reading){form, days * (NS_PER_DAY / NS_PER_SECOND) + pieces.seconds,
+                                 pieces.ns, pieces.has_offset, pieces.ahead};
+    return true;
 }
 
 /* ---- guessing ---- */

@@ -62,6 +62,19 @@ enum date_result date_read(const struct date_form *form, const char *text, size_
  * days. As for pandas, none has a leap second. */
 enum date_result date_read_alone(const char *text, size_t nbytes, int64_t *out_ns);
 
+struct date_reading {
+    struct date_form form; /* that the text shows */
+    int64_t seconds;       /* since 1970, of any year; in UTC if it has an offset */
+    int64_t ns;            /* after them */
+    bool has_offset;
+    int ahead; /* of UTC, in seconds */
+};
+
+/* Reads a text of any form, without a leap second. `prefers_day` decides where the form is assumed.
+ * False: it is no date. */
+bool date_read_own_form(const char *text, size_t nbytes, bool prefers_day,
+                        struct date_reading *out);
+
 /* Whether the text has this form, and names a day that its month has not, such as 2024-02-30. */
 bool date_lacks_day(const struct date_form *form, const char *text, size_t nbytes);
 

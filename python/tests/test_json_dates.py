@@ -1,0 +1,127 @@
+"""read_json makes timestamps of the spellings that pandas does, with one order of day and month in all partitions."""
+import json
+
+import pandas as pd
+import pytest
+from versions import needs_pandas
+
+import cdask.dataframe as dd
+
+FILLER = "x" * 2000  # 600 such lines are more than the sample
+DATES = [
+    ["12/28/2023", "01/15/2024", "03/02/2024"], ["03/02/2024", "04/02/2024"], ["28.12.2023", "03.02.2024", None],
+    ["28-02-2024 10:30", "03-02-2024 11:00"], ["1/2/24", "12/28/23"], ["12/28/2023 1:00 PM", "12/28/2023 13:00", "12/29/2023"],
+    ["12/28/2023", "2024-01-02"], ["28.12.2023", "03/02/2024"], ["12/2023", "1/2024"], ["28-August-2023"], [" 2023-12-28 "],
+    ["December 28th, 2023", "March 1st, 2024"], ["Dec 28, 2023 at 8:19 PM"], ["28 Dec 2023", "3 March 2024"],
+    ["Thu, 28 Dec 2023 20:19:24 +0100"], ["Thu, 28 Dec 2023 20:19:24 GMT"], ["Thu Dec 28 2023 20:19:24 GMT+0100"],
+    ["Thu Dec 28 20:19:24 +0000 2023", "Sat Mar 02 09:30:00 +0000 2024"], ["Thu Dec 28 20:19:24 -0500 2023"],
+    ["Thu Dec 28 20:19:24 UTC 2023"], ["12/28/2023 10:00:00 +0200", ""], ["2023-12-28T10:00:00Z", ""],
+    ["2023-12-28", "", "NaT", "nan", None], ["20231228", "2023-12-28"], [1703794764, ""], ["", None],
+    ["1703794764", "1705305600"], ["1703794764123"], ["1703794764123456"], ["1703794764123456789"], ["1703794764", 1705305600]]
+ON_PANDAS_3 = [
+    ["1703794764", None], ["1703794764", ""], ["1703794764.5"], ["20231228", None], ["2023-12-28", 1703794764], ["Jan"],
+    ["Thu Dec 28 20:19:24 +0100 2023", "Thu Dec 28 20:19:24 +0200 2023"], ["Thu, 28 Dec 2023 20:19:24 EST"]]
+NO_DATES = [["12/28/2023", "soon"], ["2023-12-28", "null"], ["13/13/2023"], ["30.02.2024"], ["20231228"], ["5", "1703794764"],
+            ["12/28/2023", True], ["the 28th"], ["a b c d e f g h i j k l"], ["1" * 200 + "x"]]
+
+
+def write(path, values, key="date", **others):
+    path.write_text("".join(json.dumps({key: value, **others}) + "\n" for value in values))
+    return path
+
+
+def in_microseconds(column):
+    """Earlier versions of pandas choose other units."""
+    is_coarse = column.dtype.kind == "M" and not (column.dt.nanosecond > 0).any()
+    return column.dt.as_unit("us") if is_coarse else column
+
+
+def assert_same(got, want):
+    pd.testing.assert_series_equal(in_microseconds(got).reset_index(drop=True), in_microseconds(want))
+
+
+@pytest.mark.filterwarnings("error::pandas.errors.ParserWarning")
+@pytest.mark.parametrize("values", [
+    *DATES, *(pytest.param(one, marks=needs_pandas(3, 1, reason="gives other types")) for one in ON_PANDAS_3)], ids=str)
+def test_spellings(tmp_path, values):
+    path = write(tmp_path / "a.json", values)
+    want = pd.read_json(path, lines=True).date
+    assert_same(dd.read_json(path, blocksize=30).date.compute(), want)
+    path.write_text(path.read_text().replace("/", r"\/").replace("+", r"\u002B"))  # as pandas and .NET write them
+    assert_same(dd.read_json(path).date.compute(), want)
+    if want.dtype.kind == "M":
+        assert dd.read_json(path, wide_times=True).date.compute().tolist() == want.tolist()
+
+
+@pytest.mark.parametrize("values", NO_DATES, ids=lambda values: str(values)[:30])
+def test_other_values_stay(tmp_path, values):
+    want = dd.read_json(write(tmp_path / "b.json", values, "other")).other.compute()
+    got = dd.read_json(write(tmp_path / "a.json", values)).date.compute()
+    assert got.dtype == want.dtype and got.tolist() == want.tolist()
+
+
+def test_compact_timestamps_are_no_epochs(tmp_path):
+    assert dd.read_json(write(tmp_path / "a.json", ["20231228101010"])).date.compute().tolist() == [20231228101010]
+
+
+@pytest.mark.parametrize(("usual", "late", "first"), [
+    ("03/02/2024", "28/02/2024", pd.Timestamp("2024-02-03")), ("03/02/2024", "02/28/2024", pd.Timestamp("2024-03-02")),
+    ("2024-02-03", "03.02.2024", pd.Timestamp("2024-02-03")), ("", "28.02.2024", pd.NaT), (None, "28.02.2024", pd.NaT),
+    ("28.02.2024", "unknown", "28.02.2024"), ("", "unknown", ""), ("1703794764", "unknown", "1703794764"),
+    ("1703794764", None, 1703794764.0), ("1703794764", "", "1703794764"), ("20240203", None, pd.Timestamp("2024-02-03")),
+    ("Thu Dec 28 20:19:24 +0100 2023", "Thu Dec 28 20:19:24 +0200 2023", "Thu Dec 28 20:19:24 +0100 2023")])
+@pytest.mark.filterwarnings("error::pandas.errors.ParserWarning")
+def test_value_after_sample(tmp_path, usual, late, first):
+    """It decides for all rows, at the end of a file and in a file that is not sampled."""
+    path = write(tmp_path / "a.json", [usual] * 600 + [late], filler=FILLER)
+    for number in range(5):
+        write(tmp_path / f"{number}.jsonl", [late if number == 1 else usual])
+    for paths in (path, tmp_path / "*.jsonl"):
+        got = dd.read_json(paths, blocksize=300_000).date.compute().tolist()[0]
+        assert got is first or got == first
+
+
+@pytest.mark.filterwarnings("ignore:read_json. with these options")
+@pytest.mark.parametrize("scheduler", ["sync", "processes"])
+@pytest.mark.parametrize(("key", "options"), [
+    ("date", {}), ("date", {"blocksize": 30}), ("day", {"dtype": {"day": "datetime64[ns]"}}), ("day", {"convert_dates": ["day"]}),
+    ("day", {"convert_dates": ["day"], "keep_default_dates": False, "blocksize": 30}), ("date", {"date_unit": "s"}),
+    ("date", {"lines": False}), ("date", {"include_path_column": True}), ("date", {"orient": "columns"}),
+    ("date", {"date_unit": "s", "meta": {"date": "datetime64[us]"}})], ids=str)
+def test_day_first_in_all_partitions(tmp_path, scheduler, key, options):
+    days = pd.to_datetime(["2024-02-03", "2024-02-04", "2024-02-05", "2024-02-28", "2024-03-01", None, "2024-03-13", "2024-04-05"])
+    rows = pd.DataFrame({key: days.strftime("%d/%m/%Y")})
+    orient = options.get("orient", "records")
+    for i in range(4):
+        rows[2 * i:2 * i + 2].to_json(tmp_path / f"{i}.json", orient=orient, lines=options.get("lines", orient == "records"))
+    assert dd.read_json(tmp_path / "*.json", **options)[key].compute(scheduler=scheduler).tolist() == days.tolist()
+
+
+def test_both_orders(tmp_path):
+    values = ["28/02/2024", "03/02/2024", "02/28/2024"]
+    with pytest.warns(UserWarning, match="'date' is read as strings, because some of its dates have the day first"):
+        assert dd.read_json(write(tmp_path / "a.json", values)).date.compute().tolist() == values
+
+
+def test_files_that_show_their_own_order(tmp_path):
+    """Where pandas reads them, as in Dask."""
+    write(tmp_path / "0.json", ["28/02/2024", "03/02/2024"])
+    write(tmp_path / "1.json", ["02/28/2024", "03/02/2024"])
+    assert dd.read_json(tmp_path / "*.json", date_unit="s").date.compute().dt.day.tolist() == [28, 3, 28, 2]
+
+
+def test_order_in_unchecked_lines(tmp_path):
+    """An assumed order gives a warning, and a date that contradicts it an error."""
+    path = write(tmp_path / "a.json", ["03/02/2024"] * 20 + ["28/02/2024"])
+    with pytest.warns(UserWarning, match="does not tell day and month apart"):
+        df = dd.read_json(path, sample=100, blocksize=100)
+    with pytest.raises(ValueError, match="a.json:21: .*'28/02/2024'.*larger sample"):
+        df.compute()
+    with pytest.warns(UserWarning, match="do not tell day and month apart"):
+        dd.read_json(write(path, ["03/02/2024"] * 20), date_unit="s", blocksize=20)
+
+
+def test_far_dates(tmp_path):
+    path = write(tmp_path / "a.json", ["12/28/2023", "12/31/9999"])
+    assert dd.read_json(path).date.compute().tolist() == ["12/28/2023", "12/31/9999"]
+    assert dd.read_json(path, wide_times=True).date.compute().dt.year.tolist() == [2023, 9999]
