@@ -132,8 +132,7 @@ struct parquet_encoder {
     uint32_t *codes;      /* these */
     int32_t ncodes;       /* in the dictionary */
     int64_t ncodes_rows;  /* room of `codes` */
-    struct column *words; /* the dictionary, as bytes; NULL: it has all integers from */
-    int64_t least;        /* this one on */
+    struct column *words; /* the dictionary; that of floats has their bytes as strings */
 };
 
 /* Rows of a page at most. */

@@ -1,5 +1,8 @@
 /* Dictionary encoding: of strings and floats with few distinct values, and of integers in a narrow
- * range. */
+ * range. Readers make categories of a dictionary, so it has only values that a row has, unless it
+ * is that of a categorical column. The codes of missing rows mean nothing. */
+#include <math.h>
+
 #include "column/bits.h"
 #include "column/kernels/cast/convert.h"
 #include "column/kernels/hash/hash_table.h"
@@ -59,15 +62,48 @@ static dk_status number_words(struct text_index *index, const struct view *rows,
     *is_worth = true;
     for (int64_t first = 0; *is_worth && first < rows->nrows; first += SAMPLE_ROWS) {
         int64_t end = rows->nrows - first < SAMPLE_ROWS ? rows->nrows : first + SAMPLE_ROWS;
-        struct view some = view_slice(rows, first, end - first), dense = some;
+        struct view some = view_slice(rows, first, end - first);
         uint32_t before = index->count;
-        dense.validity = NULL; /* a missing row gets the code of an empty string, or of NaN */
-        DK_TRY(rows->type == DK_TEXT ? text_index_scatter(index, &dense, NULL, codes + first)
-                                     : number_floats(index, &dense, codes + first));
+        DK_TRY(rows->type == DK_TEXT ? text_index_scatter(index, &some, NULL, codes + first)
+                                     : number_floats(index, &some, codes + first));
         *is_worth = index->count <= end / 2 + 1 ||
                     expect_distinct(&some, index->count, index->count - before,
                                     rows->nrows - end) <= (double)most;
     }
+    return DK_OK;
+}
+
+static bool is_nan_at(const struct view *floats, int64_t i)
+{
+    return floats->type == DK_FLOAT64 ? isnan(((const double *)floats->data)[i])
+                                      : isnan(((const float *)floats->data)[i]);
+}
+
+/* Taking NaN out of the dictionary is quicker than looking for it in each row. */
+static dk_status drop_nans(struct vec *entries, const struct view *rows, uint32_t *codes)
+{
+    const struct view floats = {.type = rows->type, .data = entries->data};
+    size_t width = type_nbytes(rows->type);
+    uint32_t count = (uint32_t)entries->nrows, nkept = 0;
+    while (nkept < count && !is_nan_at(&floats, nkept))
+        nkept++;
+    if (nkept == count)
+        return DK_OK;
+    uint32_t *moved = memory_alloc(entries->memory, count * sizeof(*moved));
+    if (!moved)
+        return DK_ENOMEM;
+    nkept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        moved[i] = nkept;
+        if (!is_nan_at(&floats, i))
+            memmove((char *)entries->data + nkept++ * width, (char *)entries->data + i * width,
+                    width);
+    }
+    for (int64_t i = 0; i < rows->nrows; i++)
+        codes[i] = moved[codes[i] < count ? codes[i] : 0];
+    entries->nrows = nkept;
+    entries->pool_nbytes = nkept * width;
+    memory_free(entries->memory, moved, count * sizeof(*moved));
     return DK_OK;
 }
 
@@ -78,7 +114,9 @@ static dk_status find_words(struct parquet_encoder *encoder, const struct view *
     dk_status status = text_index_init(&index, encoder->memory);
     if (status == DK_OK)
         status = number_words(&index, rows, encoder->codes, &is_worth);
-    if (status == DK_OK && is_worth)
+    if (status == DK_OK && is_worth && type_is_float(rows->type))
+        status = drop_nans(&index.texts, rows, encoder->codes);
+    if (status == DK_OK && is_worth && index.texts.nrows)
         status = vec_freeze(&index.texts, &encoder->words);
     text_index_deinit(&index);
     return status;
@@ -115,47 +153,76 @@ static int32_t find_range(const struct view *rows, int64_t *least)
     return greatest >= *least ? (int32_t)(greatest - *least) + 1 : 0;
 }
 
-static void number_range(const struct view *rows, int64_t least, uint32_t *codes)
+/* Numbers the values in the order of their first rows. `known` has a code + 1 or 0 for each integer
+ * of the range, and one more entry for what a missing row has outside of it. */
+static void number_range(const struct view *rows, int64_t least, uint32_t *known, uint32_t count,
+                         uint32_t *codes, struct vec *entries)
 {
     int64_t values[BLOCK];
+    size_t width = type_nbytes(rows->type);
     convert_fn convert = convert_find(rows->type, DK_INT64);
+    known[count] = 1;
+    entries->nrows = 0;
     for (int64_t i = 0; i < rows->nrows; i += BLOCK) {
         int64_t n = rows->nrows - i < BLOCK ? rows->nrows - i : BLOCK;
-        convert((const char *)rows->data + (size_t)i * type_nbytes(rows->type), values, n);
-        for (int64_t j = 0; j < n; j++)
-            codes[i + j] = (uint32_t)((uint64_t)values[j] - (uint64_t)least);
+        const char *block = (const char *)rows->data + (size_t)i * width;
+        convert(block, values, n);
+        for (int64_t j = 0; j < n; j++) {
+            uint64_t distance = (uint64_t)values[j] - (uint64_t)least;
+            uint32_t *code = &known[distance < count ? distance : count];
+            if (__builtin_expect(!*code, 0) && !view_is_null(rows, i + j)) {
+                memcpy((char *)entries->data + (size_t)entries->nrows * width,
+                       block + (size_t)j * width, width);
+                *code = (uint32_t)++entries->nrows;
+            }
+            codes[i + j] = *code - 1;
+        }
     }
 }
 
-static dk_status begin_numbers(struct parquet_encoder *encoder, const struct view *rows)
+static dk_status find_integers(struct parquet_encoder *encoder, const struct view *rows)
 {
-    encoder->ncodes = find_range(rows, &encoder->least);
-    encoder->is_coded = encoder->ncodes > 0;
-    if (!encoder->is_coded)
+    int64_t least;
+    struct vec entries;
+    uint32_t count = (uint32_t)find_range(rows, &least);
+    if (!count)
         return DK_OK;
     DK_TRY(make_room(encoder, rows->nrows));
-    number_range(rows, encoder->least, encoder->codes);
-    return DK_OK;
+    size_t nbytes = ((size_t)count + 1) * sizeof(uint32_t);
+    uint32_t *known = memory_calloc(encoder->memory, nbytes);
+    vec_init(&entries, encoder->memory, rows->type);
+    dk_status status = known ? vec_reset(&entries, count) : DK_ENOMEM;
+    if (status == DK_OK) {
+        number_range(rows, least, known, count, encoder->codes, &entries);
+        status = vec_freeze(&entries, &encoder->words);
+    }
+    vec_deinit(&entries);
+    memory_free(encoder->memory, known, nbytes);
+    return status;
 }
 
 /* ---- all ---- */
+
+static void take_categories(struct parquet_encoder *encoder, const struct view *rows)
+{
+    memcpy(encoder->codes, rows->data, (size_t)rows->nrows * sizeof(int32_t));
+    encoder->words = column_ref(rows->dictionary);
+}
 
 dk_status parquet_encoder_begin(struct parquet_encoder *encoder, const struct view *rows)
 {
     column_unref(encoder->words);
     encoder->words = NULL;
-    encoder->is_coded = false;
-    if (type_is_integer(rows->type))
-        return begin_numbers(encoder, rows);
     bool are_strings = rows->type == DK_TEXT || rows->type == DK_CATEGORY;
-    if (are_strings ? !rows->nrows : !type_is_float(rows->type) || rows->nrows < FLOAT_ROWS_MIN)
-        return DK_OK;
-    DK_TRY(make_room(encoder, rows->nrows));
-    if (rows->type == DK_CATEGORY) {
-        memcpy(encoder->codes, rows->data, (size_t)rows->nrows * sizeof(int32_t));
-        encoder->words = column_ref(rows->dictionary);
-    } else {
-        DK_TRY(find_words(encoder, rows));
+    if (type_is_integer(rows->type)) {
+        DK_TRY(find_integers(encoder, rows));
+    } else if (are_strings ? rows->nrows > 0
+                           : type_is_float(rows->type) && rows->nrows >= FLOAT_ROWS_MIN) {
+        DK_TRY(make_room(encoder, rows->nrows));
+        if (rows->type == DK_CATEGORY)
+            take_categories(encoder, rows);
+        else
+            DK_TRY(find_words(encoder, rows));
     }
     encoder->is_coded = encoder->words != NULL;
     encoder->ncodes = encoder->words ? (int32_t)encoder->words->view.nrows : 0;
@@ -166,7 +233,8 @@ void parquet_find_page_bounds(const struct parquet_encoder *encoder, const struc
                               int64_t first, struct parquet_bounds *out)
 {
     enum { CODES_MAX = PAGE_ROWS / 4 };
-    if (!encoder->words || type_is_float(page->type) || encoder->ncodes > page->nrows / 4) {
+    if (!encoder->words || parquet_physical_of(page->type) != PARQUET_BYTES ||
+        encoder->ncodes > page->nrows / 4) {
         parquet_find_bounds(page, out);
         return;
     }

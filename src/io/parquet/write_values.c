@@ -96,7 +96,6 @@ static char *make_room(struct writer *out, size_t nbytes)
     return at;
 }
 
-/* A dictionary may have an empty entry, which null rows have left in it. */
 static void put_fixed(struct writer *out, const struct view *rows, size_t nbytes)
 {
     for (int64_t i = 0; i < rows->nrows; i++) {
@@ -243,26 +242,16 @@ static void put_codes(struct writer *out, const uint32_t *codes, int64_t nrows, 
     memcpy(to, &word, (nbits + 7) / 8);
 }
 
-static void put_range(struct writer *out, int64_t least, int32_t count, dk_type type)
-{
-    size_t width = parquet_physical_of(type) == PARQUET_INT64 ? sizeof(int64_t) : sizeof(int32_t);
-    char *to = make_room(out, (size_t)count * width);
-    for (int32_t i = 0; to && i < count; i++, to += width) {
-        uint64_t value = (uint64_t)least + (uint64_t)i;
-        memcpy(to, &value, width); /* the low bytes come first */
-    }
-}
-
 dk_status parquet_encode_dictionary(struct parquet_encoder *encoder, dk_type type)
 {
     encoder->body.bytes.count = 0;
     if (type_is_float(type))
         writer_put(&encoder->body, encoder->words->view.data,
                    (size_t)encoder->ncodes * type_nbytes(type));
-    else if (encoder->words)
-        put_strings(encoder, &encoder->words->view);
+    else if (type_is_integer(type))
+        put_numbers(&encoder->body, &encoder->words->view, NULL, encoder->ncodes);
     else
-        put_range(&encoder->body, encoder->least, encoder->ncodes, type);
+        put_strings(encoder, &encoder->words->view);
     return encoder->body.failed ? DK_ENOMEM : DK_OK;
 }
 

@@ -1,6 +1,7 @@
 #include "column/kernels/hash/text_index.h"
 
 #include "base/prefetch.h"
+#include "column/bits.h"
 
 #define FREE         UINT32_MAX
 #define TEXTS_MAX    (UINT32_MAX - 1)
@@ -201,6 +202,24 @@ static int32_t find_chunk(const struct text_index *index, const struct text_word
     return nothers;
 }
 
+/* Gives the missing rows no number, and takes them out of `others`. Returns how many are left. */
+static int32_t leave_out_nulls(const struct view *texts, int64_t start, int64_t n,
+                               uint32_t *numbers, int32_t *others, int32_t nothers)
+{
+    uint64_t valid[CHUNK / 64];
+    int32_t nleft = 0;
+    memset(valid, 0xff, sizeof(valid));
+    bits_copy((uint8_t *)valid, 0, texts->validity, texts->validity_offset + start, n);
+    for (int word = 0; word < CHUNK / 64; word++)
+        for (uint64_t nulls = ~valid[word]; nulls; nulls &= nulls - 1)
+            numbers[word * 64 + __builtin_ctzll(nulls)] = FREE;
+    for (int32_t i = 0; i < nothers; i++) {
+        others[nleft] = others[i];
+        nleft += (int32_t)(valid[others[i] / 64] >> others[i] % 64 & 1);
+    }
+    return nleft;
+}
+
 static dk_status scatter_chunk(struct text_index *index, const struct view *texts, int64_t start,
                                int64_t n, uint32_t *numbers)
 {
@@ -209,6 +228,8 @@ static dk_status scatter_chunk(struct text_index *index, const struct view *text
     int32_t others[CHUNK];
     text_words_read(texts, start, n, words);
     int32_t nothers = find_chunk(index, words, n, numbers, others);
+    if (texts->validity)
+        nothers = leave_out_nulls(texts, start, n, numbers, others, nothers);
     for (int32_t i = 0; i < nothers; i++) {
         const int64_t *offsets = texts->offsets + start + others[i];
         DK_TRY(number_words(index, words[others[i]], pool + offsets[0],
@@ -217,7 +238,7 @@ static dk_status scatter_chunk(struct text_index *index, const struct view *text
     return DK_OK;
 }
 
-/* Some of a chunk are missing or not wanted. */
+/* Some of a chunk are not wanted. */
 static dk_status scatter_some(struct text_index *index, const struct view *texts,
                               const uint32_t *keep, int64_t start, int64_t n, uint32_t *numbers)
 {
@@ -227,7 +248,7 @@ static dk_status scatter_some(struct text_index *index, const struct view *texts
     for (int64_t i = 0; i < n; i++) {
         prefetch_slot(index, words, i, n);
         const int64_t *offsets = texts->offsets + start + i;
-        if ((keep && keep[start + i] == FREE) || view_is_null(texts, start + i))
+        if (keep[start + i] == FREE || view_is_null(texts, start + i))
             numbers[i] = FREE;
         else
             DK_TRY(number_words(index, words[i], pool + offsets[0],
@@ -241,8 +262,8 @@ dk_status text_index_scatter(struct text_index *index, const struct view *texts,
 {
     for (int64_t start = 0; start < texts->nrows; start += CHUNK) {
         int64_t n = texts->nrows - start < CHUNK ? texts->nrows - start : CHUNK;
-        DK_TRY(keep || texts->validity ? scatter_some(index, texts, keep, start, n, numbers + start)
-                                       : scatter_chunk(index, texts, start, n, numbers + start));
+        DK_TRY(keep ? scatter_some(index, texts, keep, start, n, numbers + start)
+                    : scatter_chunk(index, texts, start, n, numbers + start));
     }
     return DK_OK;
 }
