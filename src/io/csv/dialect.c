@@ -8,10 +8,10 @@
 #include "io/csv/cells.h"
 #include "io/csv/float.h"
 #include "io/csv/input.h"
+#include "io/csv/long_line.h"
 #include "io/csv/pattern.h"
 
-#define RAW_NBYTES     (64u * 1024)
-#define RAW_NBYTES_MAX (1u << 30)
+#define RAW_NBYTES (64u * 1024)
 
 /* Where a line begins, or the text at hand is. */
 enum place { BETWEEN_ROWS, IN_FIELD, IN_QUOTES };
@@ -36,6 +36,8 @@ struct csv_dialect {
     size_t filled;
     bool at_end;
     bool has_begun;
+    int64_t offset;   /* of `raw` in the text */
+    int64_t measured; /* the end of the last long line */
     /* the row at hand */
     enum place place;
     bool is_skipped;
@@ -490,10 +492,15 @@ static dk_status write_line(struct csv_dialect *dialect, const char *at, const c
 
 /* ---- lines of the input ---- */
 
-static dk_status grow(struct csv_dialect *dialect, const char *path, dk_error *err)
+static dk_status grow(struct csv_dialect *dialect, const struct csv_input *input, dk_error *err)
 {
-    if (dialect->capacity >= RAW_NBYTES_MAX)
-        return error_set(err, DK_EPARSE, "%s: a line is longer than 1 GB", path);
+    struct csv_extent line = {.end = dialect->measured};
+    if (csv_line_is_long(dialect->capacity) && dialect->offset >= dialect->measured)
+        DK_TRY(
+            csv_measure_line(input, dialect->offset, dialect->options->return_is_text, &line, err));
+    if (line.is_too_long || (int64_t)dialect->capacity >= CSV_LINE_NBYTES_MAX)
+        return error_set(err, DK_EPARSE, "%s: a line is longer than 1 GB", input->file->path);
+    dialect->measured = line.end;
     char *raw =
         memory_resize(dialect->memory, dialect->raw, dialect->capacity, 2 * dialect->capacity);
     if (!raw)
@@ -507,10 +514,11 @@ static dk_status refill(struct csv_dialect *dialect, struct csv_input *input, dk
 {
     size_t ngot;
     dialect->filled -= dialect->at;
+    dialect->offset += (int64_t)dialect->at;
     memmove(dialect->raw, dialect->raw + dialect->at, dialect->filled);
     dialect->at = 0;
     if (dialect->filled == dialect->capacity)
-        DK_TRY(grow(dialect, input->file->path, err));
+        DK_TRY(grow(dialect, input, err));
     size_t room = dialect->capacity - dialect->filled;
     DK_TRY(csv_input_text(input, dialect->raw + dialect->filled, room, &ngot, err));
     dialect->filled += ngot;

@@ -24,7 +24,7 @@ static dk_status check_unchanged(const struct csv_file *file, const struct stat 
                      file->path, (long long)file->nbytes, (long long)now->st_size);
 }
 
-static dk_status open_file(struct csv_input *input, const struct csv_source *source, dk_error *err)
+static dk_status open_file(struct csv_input *input, dk_error *err)
 {
     const struct csv_file *file = input->file;
     const struct data_file known = csv_data_file(file);
@@ -43,7 +43,7 @@ static dk_status open_file(struct csv_input *input, const struct csv_source *sou
         return error_errno(err, errno, file->path);
     if (S_ISDIR(now.st_mode))
         return error_errno(err, EISDIR, file->path);
-    if (csv_pin_is_replaced(&file->pin, source->whole != NULL, file->path, &now))
+    if (csv_pin_is_replaced(&file->pin, input->source->whole != NULL, file->path, &now))
         return error_set(err, DK_EIO,
                          "%s: the file was replaced during the computation: compute it again",
                          file->path);
@@ -132,12 +132,13 @@ dk_status csv_input_open(struct csv_input *input, struct memory *memory,
 {
     dk_status status = DK_OK;
     *input = (struct csv_input){.memory = memory,
+                                .source = source,
                                 .file = file,
                                 .raw = FS_INPUT_CLOSED,
                                 .at = offset,
                                 .charset = source->charset};
     if (!file->bytes)
-        status = open_file(input, source, err);
+        status = open_file(input, err);
     if (status == DK_OK)
         status = choose_stages(input, source->options.compression, err);
     if (status == DK_OK && !csv_dialect_is_plain(&source->options))

@@ -14,6 +14,7 @@ struct csv_dialect;
 
 struct csv_input {
     struct memory *memory;
+    const struct csv_source *source;
     const struct csv_file *file;
     struct fs_input raw;         /* closed for a file in memory */
     int64_t at;                  /* offset of the next byte in the file */

@@ -5,6 +5,7 @@
 
 #include "io/csv/dialect.h"
 #include "io/csv/error.h"
+#include "io/csv/long_line.h"
 #include "io/csv/long_row.h"
 #include "io/csv/options.h"
 #include "platform/libc.h"
@@ -131,6 +132,33 @@ static void skip_mark(struct csv_rows *rows)
         rows->begin = 3;
 }
 
+static dk_status fail_open_quote(const struct csv_rows *rows, int64_t quote, bool has_escape,
+                                 dk_error *err)
+{
+    return csv_error_at(err, DK_EPARSE, rows->source, rows->file, quote,
+                        "EOF inside string: the quote opened here is never closed%s",
+                        has_escape && !rows->source->options.escapechar
+                            ? ". If a backslash escapes the following quote, pass escapechar='\\\\'"
+                            : "");
+}
+
+/* The buffer is full, and begins with a row. */
+static dk_status grow(struct csv_rows *rows, dk_error *err)
+{
+    struct csv_extent row = {.end = rows->measured, .open_quote = -1};
+    if (csv_line_is_long(rows->capacity) && rows->offset >= rows->measured)
+        DK_TRY(csv_measure_row(&rows->input, rows->offset, rows->separator, &row, err));
+    if (row.is_too_long || (int64_t)rows->capacity >= CSV_LINE_NBYTES_MAX)
+        return csv_error_at(err, DK_EPARSE, rows->source, rows->file,
+                            row.open_quote < 0 ? rows->offset : row.open_quote,
+                            "a row is longer than 1 GB; is a quote missing?%s",
+                            row.open_quote < 0 ? "" : " The one opened here is not closed");
+    if (row.open_quote >= 0)
+        return fail_open_quote(rows, row.open_quote, row.has_escape, err);
+    rows->measured = row.end;
+    return resize_bytes(rows, rows->capacity * 2) == DK_OK ? DK_OK : error_nomem(err);
+}
+
 /* Moves what is left to the front and reads behind it; a full buffer grows. */
 static dk_status refill(struct csv_rows *rows, dk_error *err)
 {
@@ -140,13 +168,8 @@ static dk_status refill(struct csv_rows *rows, dk_error *err)
     rows->offset += rows->begin;
     memmove(rows->bytes, rows->bytes + rows->begin, rows->filled);
     rows->begin = 0;
-    if (rows->filled == rows->capacity) {
-        if (rows->capacity > UINT32_MAX / 4)
-            return csv_error_at(err, DK_EPARSE, rows->source, rows->file, rows->offset,
-                                "a row is longer than 1 GB; is a quote missing?");
-        if (resize_bytes(rows, rows->capacity * 2) != DK_OK)
-            return error_nomem(err);
-    }
+    if (rows->filled == rows->capacity)
+        DK_TRY(grow(rows, err));
     size_t wanted = read_size(rows);
     DK_TRY(csv_input_read(&rows->input, rows->bytes + rows->filled, wanted, &ngot, err));
     rows->filled += (uint32_t)ngot;
@@ -178,12 +201,8 @@ static dk_status fail_unterminated(const struct csv_rows *rows, dk_error *err)
     uint32_t quote =
         csv_structure_open_quote(rows->bytes, rows->begin, rows->filled, rows->separator,
                                  rows->source->options.return_is_text);
-    bool may_escape = !rows->source->options.escapechar &&
-                      memmem(rows->bytes + quote, rows->filled - quote, "\\\"", 2);
-    return csv_error_at(
-        err, DK_EPARSE, rows->source, rows->file, rows->offset + quote,
-        "EOF inside string: the quote opened here is never closed%s",
-        may_escape ? ". If a backslash escapes the following quote, pass escapechar='\\\\'" : "");
+    bool has_escape = memmem(rows->bytes + quote, rows->filled - quote, "\\\"", 2);
+    return fail_open_quote(rows, rows->offset + quote, has_escape, err);
 }
 
 /* Start of a row of the structure. */

@@ -47,6 +47,7 @@ struct csv_rows {
     struct csv_long_rows left_out;
     int64_t offset;     /* of bytes[0] in the decoded file */
     int64_t limit;      /* rows that start behind it are the next block's */
+    int64_t measured;   /* the end of the last row that long_line.h has measured */
     int64_t next_start; /* set with is_done: where the first row behind the limit starts */
     char *bytes;
     size_t capacity; /* without the padding */

@@ -1,10 +1,10 @@
 /* Lines. */
 #include <string.h>
 
+#include "io/csv/long_line.h"
 #include "io/json/plan.h"
 
-#define CHUNK_NBYTES      (256u * 1024)
-#define BUFFER_NBYTES_MAX (1u << 30)
+#define CHUNK_NBYTES (256u * 1024)
 
 static dk_status resize(struct json_reader *reader, size_t capacity)
 {
@@ -27,17 +27,26 @@ static const char *find_line_end(const struct json_reader *reader)
     return left ? memchr(reader->bytes + reader->at, '\n', left) : NULL;
 }
 
-static dk_status read_more(struct json_reader *reader, dk_error *err)
+/* The buffer is full, and has the beginning of one line. */
+static dk_status grow(struct json_reader *reader, dk_error *err)
 {
-    size_t ngot = 0;
-    size_t room = reader->capacity - reader->filled;
-    if (!room && reader->capacity >= BUFFER_NBYTES_MAX)
+    struct csv_extent line = {.end = reader->measured};
+    if (csv_line_is_long(reader->capacity) && reader->offset >= reader->measured)
+        DK_TRY(csv_measure_line(&reader->input, reader->offset, true, &line, err));
+    if (line.is_too_long || (int64_t)reader->capacity >= CSV_LINE_NBYTES_MAX)
         return error_set(err, DK_EPARSE,
                          "%s: a line is longer than 1 GiB: is this a file of JSON lines?",
                          reader->input.file->path);
-    if (!room && resize(reader, 2 * reader->capacity) != DK_OK)
-        return error_nomem(err);
-    room = reader->capacity - reader->filled;
+    reader->measured = line.end;
+    return resize(reader, 2 * reader->capacity) == DK_OK ? DK_OK : error_nomem(err);
+}
+
+static dk_status read_more(struct json_reader *reader, dk_error *err)
+{
+    size_t ngot = 0;
+    if (reader->filled == reader->capacity)
+        DK_TRY(grow(reader, err));
+    size_t room = reader->capacity - reader->filled;
     DK_TRY(csv_input_read(&reader->input, reader->bytes + reader->filled, room, &ngot, err));
     reader->filled += ngot;
     reader->at_end = ngot < room;
