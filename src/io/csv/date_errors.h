@@ -5,9 +5,10 @@
 #include "io/csv/cells.h"
 #include "io/csv/plan.h"
 
-/* Stores why a cell is no date of its column, and what helps. */
+/* Stores why a cell is no date of its column, and what helps. `is_label` as for csv_error_cell().
+ */
 dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                           const struct csv_file *file, int64_t offset,
-                          const struct csv_column *column, struct csv_slice cell);
+                          const struct csv_column *column, struct csv_slice cell, bool is_label);
 
 #endif

@@ -154,14 +154,15 @@ static const char *warn_of_limits(const struct csv_column *column, dk_type found
 dk_status csv_error_cell(dk_error *err, const struct csv_source *source,
                          const struct csv_file *file, int64_t offset,
                          const struct csv_column *column, const char *text, size_t nbytes,
-                         dk_type found)
+                         dk_type found, bool is_label)
 {
     char shown[CSV_SHOWN_NBYTES];
     (void)csv_error_shown(text, nbytes, shown);
     const char *warning = warn_of_limits(column, found);
     const char *type = dk_type_name(found);
-    char hint[CSV_ADVICE_CELL_NBYTES];
-    csv_advice_cell(&source->options, column, text, nbytes, hint);
+    char hint[CSV_ADVICE_CELL_NBYTES] = "";
+    if (!is_label)
+        csv_advice_cell(&source->options, column, text, nbytes, hint);
     if (column->origin == CSV_GIVEN)
         return csv_error_at(err, DK_EPARSE, source, file, offset,
                             "column '%s': cannot parse '%s' as %s, the type given for it; it "

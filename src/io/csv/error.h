@@ -35,10 +35,11 @@ dk_status csv_error_text(dk_error *err, const struct csv_source *source,
                          const struct csv_file *file, int64_t offset,
                          const struct csv_charset *charset, const char *place);
 
-/* A cell that is not of its column's type; `found` is the type it looks like. */
+/* A cell that is not of its column's type; `found` is the type it looks like. A cell that
+ * `is_label` of a footer gets no advice on what else it may mean. */
 dk_status csv_error_cell(dk_error *err, const struct csv_source *source,
                          const struct csv_file *file, int64_t offset,
                          const struct csv_column *column, const char *text, size_t nbytes,
-                         dk_type found);
+                         dk_type found, bool is_label);
 
 #endif

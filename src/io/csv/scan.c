@@ -7,6 +7,7 @@
 #include "io/csv/date_errors.h"
 #include "io/csv/cells_logical.h"
 #include "io/csv/error.h"
+#include "io/csv/footer.h"
 #include "io/csv/header.h"
 #include "io/csv/infer.h"
 #include "io/csv/long_row.h"
@@ -263,6 +264,7 @@ static dk_status fail(struct csv_scan *scan, const int32_t *rows, const struct f
     int64_t offset = csv_batch_offset(&scan->rows, &scan->batch, row);
     struct csv_cells cells;
     struct csv_slice text;
+    struct csv_footer footer;
     unsigned seen = 0;
     if (fault->kind == CSV_FAULT_UTF8) {
         char place[DK_ERROR_MESSAGE_MAX];
@@ -272,7 +274,9 @@ static dk_status fail(struct csv_scan *scan, const int32_t *rows, const struct f
     if (find_cells(scan, fault->target, rows, fault->row + 1, &cells) != DK_OK ||
         csv_cell_text(&target->converter, csv_cell_start(&cells, fault->row),
                       csv_cell_end(&cells, fault->row), &text) != DK_OK ||
-        csv_see_cell(&target->converter, text, &seen) != DK_OK)
+        csv_see_cell(&target->converter, text, &seen) != DK_OK ||
+        csv_footer_find(&scan->rows, &scan->batch, row, scan->fields[fault->target], text,
+                        &footer) != DK_OK)
         return error_nomem(err);
     dk_error cause = {0};
     dk_status status =
@@ -280,12 +284,17 @@ static dk_status fail(struct csv_scan *scan, const int32_t *rows, const struct f
     if (status == DK_ENOMEM)
         return error_nomem(err);
     if (status != DK_OK)
-        return csv_error_at(err, DK_EPARSE, source, file, offset, "column '%s': %s", column->name,
-                            cause.message);
-    if (column->origin == CSV_DATE)
-        return csv_dates_error(err, source, file, offset, column, text);
-    return csv_error_cell(err, source, file, offset, column, text.text, text.nbytes,
-                          csv_wider_type(column->type, csv_seen_type(seen)));
+        status = csv_error_at(err, DK_EPARSE, source, file, offset, "column '%s': %s", column->name,
+                              cause.message);
+    else if (column->origin == CSV_DATE)
+        status = csv_dates_error(err, source, file, offset, column, text, footer.is_labelled);
+    else
+        status =
+            csv_error_cell(err, source, file, offset, column, text.text, text.nbytes,
+                           csv_wider_type(column->type, csv_seen_type(seen)), footer.is_labelled);
+    if (status == DK_EPARSE)
+        csv_footer_advise(&footer, column->name, text, err);
+    return status;
 }
 
 dk_status csv_scan_next(struct csv_scan *scan, int64_t max_rows, int64_t *nrows, dk_error *err)
