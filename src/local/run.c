@@ -158,10 +158,14 @@ dk_status run_finish(struct run *run, const dk_task_id *keys, size_t nkeys, dk_v
     return status;
 }
 
-/* What is wrong in a file names the file, and which task of a dataframe read it helps nobody. */
+/* An error of a file or a disk names it, and which task of a dataframe met it helps nobody. */
 static bool names_its_place(const struct function *function, dk_status status)
 {
-    return status == DK_EPARSE && function->is_of_frames;
+    /* A writer that needs Python is named after it. */
+    if (status == DK_EIO &&
+        strncmp(function->name, REGISTRY_PYTHON ".", sizeof(REGISTRY_PYTHON)) == 0)
+        return true;
+    return (status == DK_EPARSE || status == DK_EIO) && function->is_of_frames;
 }
 
 /* "task KEY, function NAME: what the function said". Whatever fails once the caller has cancelled,

@@ -71,6 +71,8 @@ dk_status with_origin(const dk_graph *graph, dk_status status, dk_error *err)
 {
     if (status == DK_OK || status == DK_ECANCELED || status == DK_ENOMEM || !err || !*err->key)
         return status;
+    if (status == DK_EIO || status == DK_ENOFILE) /* these name their own file or folder */
+        return status;
     uint32_t id = find_task(graph, err->key);
     const char *path = id == TASK_NONE ? NULL : find_path(graph, id);
     if (path && !strstr(err->message, path))

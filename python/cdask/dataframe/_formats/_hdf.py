@@ -7,7 +7,7 @@ import os
 import pickle
 import secrets
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ... import _abi, _context
@@ -95,12 +95,12 @@ def spool(part: Any, path: str, run: bytes, storage: Storage | None) -> str:
     part = with_nanoseconds(part, "mM") if IS_PANDAS_2 else part  # it would read other units back as nanoseconds
     if not is_url(path):
         name = f"{staged_path(path, run, None)}.{secrets.token_hex(8)}"
-        save(part, name)
+        save(part, name, path)
         return name
     url = f"{path.rpartition('/')[0]}/.cdask-{run.decode()}/{secrets.token_hex(8)}"
     with using(storage):
         try:
-            save(part, staged_path(url, run, b"w"))
+            save(part, staged_path(url, run, b"w"), path)
         except BaseException:
             discard_hdf([url], run)
             raise
@@ -108,9 +108,27 @@ def spool(part: Any, path: str, run: bytes, storage: Storage | None) -> str:
     return url
 
 
-def save(part: Any, path: str) -> None:
-    with open(path, "wb") as file:
+@contextlib.contextmanager
+def errors_of(path: str) -> Iterator[None]:
+    """An error of a staged file names the user's."""
+    try:
+        yield
+    except OSError as problem:
+        raise OSError(problem.errno, problem.strerror, path) from None
+
+
+def save(part: Any, staged: str, path: str) -> None:
+    with errors_of(path), open(staged, "wb") as file:
         pickle.dump(part, file, protocol=5)
+
+
+def check_room(staged: str, path: str) -> None:
+    """Raises if the file cannot grow by a block. PyTables hides a full disk, and leaves the file damaged."""
+    if os.path.exists(staged):
+        with errors_of(path), open(staged, "r+b") as file:
+            size = file.seek(0, os.SEEK_END)
+            os.pwrite(file.fileno(), b"\0", size + os.fstat(file.fileno()).st_blksize)
+            file.truncate(size)
 
 
 def fetch_spooled(paths: list[str], run: bytes, spooled: list[str], folder: str) -> list[str]:
@@ -131,8 +149,11 @@ def write_file(path: str, run: bytes, spooled: list[tuple[str, dict[str, Any]]])
         if mode == "r+" and not os.path.exists(staged):
             raise FileNotFoundError(f"{path} does not exist, and mode='r+' does not create files")
         for name, options in spooled:
-            with open(name, "rb") as file:
-                ask("write", staged, pickle.load(file), options)
+            try:
+                with open(name, "rb") as file:
+                    ask("write", staged, pickle.load(file), options)
+            finally:
+                check_room(staged, path)
         status = _abi.dk_commit_file(_context.current(), os.fsencode(path), run, True, ctypes.byref(error))
         if status != _abi.DK_EINVAL or b"another write has changed" not in error.message:
             return _errors.check(status, error)
