@@ -39,7 +39,8 @@ def padded(path, start, nbytes):
             file.write(start)
             file.truncate(nbytes)
         else:
-            file.write(pa.compress(start, "zstd", asbytes=True) + pa.compress(bytes(10**7), "zstd", asbytes=True) * (nbytes // 10**7))
+            file.write(pa.compress(start, "zstd", asbytes=True))
+            file.write(pa.compress(bytes(10**7), "zstd", asbytes=True) * (nbytes // 10**7))
     return path
 
 

@@ -271,7 +271,7 @@ static dk_status fail_without_directives(dk_error *err, const struct csv_source 
 
 dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                           const struct csv_file *file, int64_t offset,
-                          const struct csv_column *column, struct csv_slice cell, bool is_label)
+                          const struct csv_column *column, struct csv_slice cell)
 {
     char shown[CSV_SHOWN_NBYTES];
     (void)csv_error_shown(cell.text, cell.nbytes, shown);
@@ -279,11 +279,6 @@ dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
     char form[DATE_FORM_TEXT_MAX];
     if (column->date_format && !strchr(column->date_format, '%'))
         return fail_without_directives(err, source, file, offset, column, date);
-    if (is_label && !has_digit_above_zero(cell))
-        return csv_error_at(
-            err, DK_EPARSE, source, file, offset,
-            "column '%s' failed to properly parse as dates: '%s' is not a date; " CSV_DATES_AS_TEXT,
-            column->name, shown, column->name);
     if (!has_digit_above_zero(cell))
         return csv_error_at(
             err, DK_EPARSE, source, file, offset,

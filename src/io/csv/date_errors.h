@@ -5,10 +5,9 @@
 #include "io/csv/cells.h"
 #include "io/csv/plan.h"
 
-/* Stores why a cell is no date of its column, and what helps. `is_label` as for csv_error_cell().
- */
+/* Stores why a cell is no date of its column, and what helps. */
 dk_status csv_dates_error(dk_error *err, const struct csv_source *source,
                           const struct csv_file *file, int64_t offset,
-                          const struct csv_column *column, struct csv_slice cell, bool is_label);
+                          const struct csv_column *column, struct csv_slice cell);
 
 #endif

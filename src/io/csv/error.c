@@ -161,7 +161,7 @@ dk_status csv_error_cell(dk_error *err, const struct csv_source *source,
     const char *warning = warn_of_limits(column, found);
     const char *type = dk_type_name(found);
     char hint[CSV_ADVICE_CELL_NBYTES] = "";
-    if (!is_label)
+    if (!is_label || column->type == DK_BOOL)
         csv_advice_cell(&source->options, column, text, nbytes, hint);
     if (column->origin == CSV_GIVEN)
         return csv_error_at(err, DK_EPARSE, source, file, offset,

@@ -25,6 +25,18 @@ static bool is_label(struct csv_slice cell)
     return nletters == 3;
 }
 
+static bool means_missing(struct csv_slice cell)
+{
+    static const char *const WORDS[] = {"missing", "unknown", "undefined",    "none",
+                                        "null",    "nil",     "nan",          "empty",
+                                        "blank",   "error",   "not available"};
+    cell = csv_slice_strip(cell);
+    for (size_t i = 0; i < sizeof(WORDS) / sizeof(*WORDS); i++)
+        if (plain_same_n(cell.text, cell.nbytes, WORDS[i]))
+            return true;
+    return false;
+}
+
 static bool has_empty_fields_before(struct csv_row row, int32_t field)
 {
     return field == 0 || row.ends[field - 1] - row.ends[-1] == (uint32_t)field;
@@ -83,7 +95,7 @@ dk_status csv_footer_find(const struct csv_rows *rows, const struct csv_batch *b
 {
     size_t nbytes = 0;
     *out = (struct csv_footer){.nlines = 0};
-    if (!is_label(cell))
+    if (!is_label(cell) || means_missing(cell))
         return DK_OK;
     char *bytes = memory_alloc(rows->memory, FOOTER_NBYTES_MAX);
     if (!bytes)

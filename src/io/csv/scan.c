@@ -287,7 +287,7 @@ static dk_status fail(struct csv_scan *scan, const int32_t *rows, const struct f
         status = csv_error_at(err, DK_EPARSE, source, file, offset, "column '%s': %s", column->name,
                               cause.message);
     else if (column->origin == CSV_DATE)
-        status = csv_dates_error(err, source, file, offset, column, text, footer.is_labelled);
+        status = csv_dates_error(err, source, file, offset, column, text);
     else
         status =
             csv_error_cell(err, source, file, offset, column, text.text, text.nbytes,

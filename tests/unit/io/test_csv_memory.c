@@ -268,6 +268,47 @@ static void test_compressed(void **state)
     fail_everywhere(fixture_write_bytes(fixture, "f.xz", packed, nxz), NULL);
 }
 
+static void refuse_everywhere(const char *path, const dk_csv_options *options, const char *words)
+{
+    struct failing failing = {.left = -1};
+    dk_allocator allocator = {failing_resize, &failing};
+    struct memory *memory = memory_new(&allocator, 0);
+    dk_status status = DK_ENOMEM;
+    dk_error err = {0};
+    for (int64_t n = 0; status == DK_ENOMEM; n++) {
+        struct csv_source *source;
+        struct text text;
+        failing.left = n;
+        status = csv_source_open(memory, NULL, &path, 1, options, &source, &err);
+        if (status == DK_OK) {
+            text_init(&text, memory);
+            status = render_source(memory, source, 3, &text, &err);
+            text_deinit(&text);
+            csv_source_unref(source);
+        }
+        assert_int_equal(memory_use(memory).current, 0);
+    }
+    assert_non_null(strstr(err.message, words));
+    assert_in_range(memory_use(memory).peak, 1, 6 << 20);
+    memory_close(memory);
+}
+
+/* A footer and a long row are looked at in a second pass, which keeps no rows. */
+static void test_second_pass(void **state)
+{
+    enum { NBYTES = 9 << 20 };
+    static const dk_column_type types[] = {{"a", DK_INT64}};
+    dk_csv_options options = {.dtype = types, .ndtype = 1};
+    refuse_everywhere(fixture_write(*state, "t.csv", "a,b\n1,2\nTotal,2\n"), &options,
+                      "skipfooter=1");
+    char *csv = malloc(NBYTES);
+    memset(csv, 'x', NBYTES);
+    csv[sprintf(csv, "a,b\n1,")] = '"';
+    const char *path = fixture_write_bytes(*state, "q.csv", csv, NBYTES);
+    free(csv);
+    refuse_everywhere(path, NULL, "q.csv:2: EOF inside string");
+}
+
 /* A scan of a large file stays small. */
 static void test_footprint(void **state)
 {
@@ -312,6 +353,7 @@ int main(void)
         fixture_test(test_errors),          fixture_test(test_compressed),
         fixture_test(test_footprint),       fixture_test(test_long_first_row),
         fixture_test(test_folder),          fixture_test(test_later_file),
+        fixture_test(test_second_pass),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
