@@ -53,8 +53,8 @@ def test_strings_that_are_masked_or_filtered(tmp_path):
 
 @pytest.mark.parametrize(("dtype", "stored", "values"), [
     ("float64", "f8", [None, 1.5, 0.0, None, 7.0]), ("float32", "f4", [1.5, None, 7.0]), ("Float64", "f8", [None, 1.5, 7.0]),
-    ("int64", "i8", [40, -3, 7]), ("Int64", "i8", [None, 40, -3, 7]), ("Int8", "i4", [-3, None, 100]), ("uint16", "u4", [65535, 65530]),
-    ("UInt64", "u8", [2**64 - 1, None, 2**64 - 9])])
+    ("int64", "i8", [40, -3, 7]), ("Int64", "i8", [None, 40, -3, 7]), ("Int8", "i4", [-3, None, 100]),
+    ("uint16", "u4", [65535, 65530]), ("UInt64", "u8", [2**64 - 1, None, 2**64 - 9])])
 def test_numbers(tmp_path, dtype, stored, values):
     rows = pd.DataFrame({"x": pd.array(values * REPEATS, dtype)})
     path = written(dd.from_pandas(rows, npartitions=1), tmp_path)

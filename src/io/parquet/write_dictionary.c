@@ -124,29 +124,43 @@ static dk_status find_words(struct parquet_encoder *encoder, const struct view *
 
 /* ---- whole numbers ---- */
 
-/* Widens the bounds by the rows that have a value. Values are 64 bits, whatever sign they have. */
+/* A block of rows as 64 bits, whatever sign they have. Only narrower ones are copied to `room`. */
+static const int64_t *read_block(const struct view *rows, int64_t first, int64_t n,
+                                 int64_t room[BLOCK])
+{
+    if (type_nbytes(rows->type) == sizeof(int64_t))
+        return (const int64_t *)rows->data + first;
+    convert_find(rows->type, DK_INT64)(
+        (const char *)rows->data + (size_t)first * type_nbytes(rows->type), room, n);
+    return room;
+}
+
+/* Widens the bounds by the rows that have a value. Few rows are outside of them, so only those are
+ * asked whether they are missing. */
 static void widen(const struct view *rows, int64_t first, const int64_t *values, int64_t n,
                   int64_t *least, int64_t *greatest)
 {
+    int64_t low = *least, high = *greatest;
     for (int64_t i = 0; i < n; i++) {
-        if (rows->validity && view_is_null(rows, first + i))
+        if (__builtin_expect(values[i] >= low && values[i] <= high, 1) ||
+            view_is_null(rows, first + i))
             continue;
-        *least = values[i] < *least ? values[i] : *least;
-        *greatest = values[i] > *greatest ? values[i] : *greatest;
+        low = values[i] < low ? values[i] : low;
+        high = values[i] > high ? values[i] : high;
     }
+    *least = low;
+    *greatest = high;
 }
 
 /* Finds the first number of the range, and how many it has; 0: too many for the rows. */
 static int32_t find_range(const struct view *rows, int64_t *least)
 {
-    int64_t values[BLOCK], greatest = INT64_MIN;
+    int64_t room[BLOCK], greatest = INT64_MIN;
     uint64_t most = (uint64_t)rows->nrows / 8;
-    convert_fn convert = convert_find(rows->type, DK_INT64);
     *least = INT64_MAX;
     for (int64_t i = 0; i < rows->nrows; i += BLOCK) {
         int64_t n = rows->nrows - i < BLOCK ? rows->nrows - i : BLOCK;
-        convert((const char *)rows->data + (size_t)i * type_nbytes(rows->type), values, n);
-        widen(rows, i, values, n, least, &greatest);
+        widen(rows, i, read_block(rows, i, n, room), n, least, &greatest);
         if (greatest >= *least && (uint64_t)greatest - (uint64_t)*least >= most)
             return 0;
     }
@@ -158,15 +172,14 @@ static int32_t find_range(const struct view *rows, int64_t *least)
 static void number_range(const struct view *rows, int64_t least, uint32_t *known, uint32_t count,
                          uint32_t *codes, struct vec *entries)
 {
-    int64_t values[BLOCK];
+    int64_t room[BLOCK];
     size_t width = type_nbytes(rows->type);
-    convert_fn convert = convert_find(rows->type, DK_INT64);
     known[count] = 1;
     entries->nrows = 0;
     for (int64_t i = 0; i < rows->nrows; i += BLOCK) {
         int64_t n = rows->nrows - i < BLOCK ? rows->nrows - i : BLOCK;
         const char *block = (const char *)rows->data + (size_t)i * width;
-        convert(block, values, n);
+        const int64_t *values = read_block(rows, i, n, room);
         for (int64_t j = 0; j < n; j++) {
             uint64_t distance = (uint64_t)values[j] - (uint64_t)least;
             uint32_t *code = &known[distance < count ? distance : count];

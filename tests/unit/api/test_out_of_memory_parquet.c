@@ -1,6 +1,7 @@
 /* Every allocation fails once of writing Parquet files and of reading them again. */
 #include "foreign_table.h"
 
+#include <math.h>
 #include <unistd.h>
 
 /* What is read: files that were written when there was memory. `sorted` has two groups, `flat` the
@@ -242,7 +243,7 @@ static dk_status writing_floats(dk_context *dk, struct trial *trial)
     char path[96];
     dk_table *table = NULL;
     for (int i = 0; i < NROWS; i++)
-        values[i] = (i % 100) * 0.25;
+        values[i] = i % 100 ? (i % 100) * 0.25 : (double)NAN;
     path_in(path, trial->days.folder, "floats.parquet");
     DK_TRY(dk_table_from_arrays(dk, &(dk_array){"x", DK_FLOAT64, values, NULL}, 1, NROWS, &table,
                                 NULL));
