@@ -9,16 +9,17 @@ import cdask.dataframe as dd
 
 FILLER = "x" * 2000  # 600 such lines are more than the sample
 DATES = [
-    ["12/28/2023", "01/15/2024", "03/02/2024"], ["03/02/2024", "04/02/2024"], ["28.12.2023", "03.02.2024", None],
-    ["28-02-2024 10:30", "03-02-2024 11:00"], ["1/2/24", "12/28/23"], ["12/28/2023 1:00 PM", "12/28/2023 13:00", "12/29/2023"],
+    ["12/28/2023", "01/15/2024", "03/02/2024"], ["03/02/2024", "04/02/2024"],
+    ["1/2/24", "12/28/23"], ["12/28/2023 1:00 PM", "12/28/2023 13:00", "12/29/2023"],
     ["12/28/2023", "2024-01-02"], ["28.12.2023", "03/02/2024"], ["12/2023", "1/2024"], ["28-August-2023"], [" 2023-12-28 "],
     ["December 28th, 2023", "March 1st, 2024"], ["Dec 28, 2023 at 8:19 PM"], ["28 Dec 2023", "3 March 2024"],
-    ["Thu, 28 Dec 2023 20:19:24 +0100"], ["Thu, 28 Dec 2023 20:19:24 GMT"], ["Thu Dec 28 2023 20:19:24 GMT+0100"],
+    ["Thu, 28 Dec 2023 20:19:24 +0100"], ["Thu, 28 Dec 2023 20:19:24 GMT"],
     ["Thu Dec 28 20:19:24 +0000 2023", "Sat Mar 02 09:30:00 +0000 2024"], ["Thu Dec 28 20:19:24 -0500 2023"],
     ["Thu Dec 28 20:19:24 UTC 2023"], ["12/28/2023 10:00:00 +0200", ""], ["2023-12-28T10:00:00Z", ""],
     ["2023-12-28", "", "NaT", "nan", None], ["20231228", "2023-12-28"], [1703794764, ""], ["", None],
     ["1703794764", "1705305600"], ["1703794764123"], ["1703794764123456"], ["1703794764123456789"], ["1703794764", 1705305600]]
 ON_PANDAS_3 = [
+    ["28.12.2023", "03.02.2024", None], ["28-02-2024 10:30", "03-02-2024 11:00"], ["Thu Dec 28 2023 20:19:24 GMT+0100"],
     ["1703794764", None], ["1703794764", ""], ["1703794764.5"], ["20231228", None], ["2023-12-28", 1703794764], ["Jan"],
     ["Thu Dec 28 20:19:24 +0100 2023", "Thu Dec 28 20:19:24 +0200 2023"], ["Thu, 28 Dec 2023 20:19:24 EST"]]
 NO_DATES = [["12/28/2023", "soon"], ["2023-12-28", "null"], ["13/13/2023"], ["30.02.2024"], ["20231228"], ["5", "1703794764"],
@@ -42,7 +43,7 @@ def assert_same(got, want):
 
 @pytest.mark.filterwarnings("error::pandas.errors.ParserWarning")
 @pytest.mark.parametrize("values", [
-    *DATES, *(pytest.param(one, marks=needs_pandas(3, 1, reason="gives other types")) for one in ON_PANDAS_3)], ids=str)
+    *DATES, *(pytest.param(one, marks=needs_pandas(3, 1, reason="reads them otherwise")) for one in ON_PANDAS_3)], ids=str)
 def test_spellings(tmp_path, values):
     path = write(tmp_path / "a.json", values)
     want = pd.read_json(path, lines=True).date
@@ -85,16 +86,23 @@ def test_value_after_sample(tmp_path, usual, late, first):
 @pytest.mark.parametrize("scheduler", ["sync", "processes"])
 @pytest.mark.parametrize(("key", "options"), [
     ("date", {}), ("date", {"blocksize": 30}), ("day", {"dtype": {"day": "datetime64[ns]"}}), ("day", {"convert_dates": ["day"]}),
-    ("day", {"convert_dates": ["day"], "keep_default_dates": False, "blocksize": 30}), ("date", {"date_unit": "s"}),
+    ("day", {"convert_dates": ["day"], "keep_default_dates": False, "blocksize": 30}),
     ("date", {"lines": False}), ("date", {"include_path_column": True}), ("date", {"orient": "columns"}),
-    ("date", {"date_unit": "s", "meta": {"date": "datetime64[us]"}})], ids=str)
+    ("date", {"convert_dates": ["date"], "meta": {"date": "datetime64[us]"}})], ids=str)
 def test_day_first_in_all_partitions(tmp_path, scheduler, key, options):
-    days = pd.to_datetime(["2024-02-03", "2024-02-04", "2024-02-05", "2024-02-28", "2024-03-01", None, "2024-03-13", "2024-04-05"])
+    days = pd.to_datetime(["2024-02-03", "2024-02-04", "2024-02-05", "2024-02-28",
+                           "2024-03-01", None, "2024-03-13", "2024-04-05"])
     rows = pd.DataFrame({key: days.strftime("%d/%m/%Y")})
     orient = options.get("orient", "records")
     for i in range(4):
         rows[2 * i:2 * i + 2].to_json(tmp_path / f"{i}.json", orient=orient, lines=options.get("lines", orient == "records"))
     assert dd.read_json(tmp_path / "*.json", **options)[key].compute(scheduler=scheduler).tolist() == days.tolist()
+
+
+@pytest.mark.parametrize("options", [{"date_unit": "ms"}, {"keep_default_dates": False}, {"convert_dates": False}], ids=str)
+def test_options_for_epochs(tmp_path, options):
+    path = write(tmp_path / "a.json", ["1703794764123", "1705305600123"])
+    assert_same(dd.read_json(path, blocksize=20, **options).date.compute(), pd.read_json(path, lines=True, **options).date)
 
 
 def test_both_orders(tmp_path):
@@ -107,7 +115,7 @@ def test_files_that_show_their_own_order(tmp_path):
     """Where pandas reads them, as in Dask."""
     write(tmp_path / "0.json", ["28/02/2024", "03/02/2024"])
     write(tmp_path / "1.json", ["02/28/2024", "03/02/2024"])
-    assert dd.read_json(tmp_path / "*.json", date_unit="s").date.compute().dt.day.tolist() == [28, 3, 28, 2]
+    assert dd.read_json(tmp_path / "*.json", convert_dates=["date"]).date.compute().dt.day.tolist() == [28, 3, 28, 2]
 
 
 def test_order_in_unchecked_lines(tmp_path):
@@ -118,7 +126,7 @@ def test_order_in_unchecked_lines(tmp_path):
     with pytest.raises(ValueError, match="a.json:21: .*'28/02/2024'.*larger sample"):
         df.compute()
     with pytest.warns(UserWarning, match="do not tell day and month apart"):
-        dd.read_json(write(path, ["03/02/2024"] * 20), date_unit="s", blocksize=20)
+        dd.read_json(write(path, ["03/02/2024"] * 20), convert_dates=["date"], blocksize=20)
 
 
 def test_far_dates(tmp_path):

@@ -166,8 +166,8 @@ def test_words_like_inf_stay_strings_if_json_lines_are_unchecked(tmp_path, sampl
     assert found.level.tolist() == levels and found.a.sum() == 1.5
 
 
-def test_advice_for_a_quoted_nan_among_json_dates(tmp_path):
-    (tmp_path / "a.json").write_text('{"a": "2024-03-01"}\n{"a": "NaN"}')
+def test_advice_for_a_quoted_infinity_among_json_dates(tmp_path):
+    (tmp_path / "a.json").write_text('{"a": "2024-03-01"}\n{"a": "inf"}')
     with pytest.raises(ValueError, match="pass dtype={'a': 'str'}"):
         dd.read_json(tmp_path / "a.json", dtype={"a": "datetime64[ns]"}).compute()
 

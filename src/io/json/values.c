@@ -282,6 +282,15 @@ static inline bool convert_iso_time(const struct json_column *column,
            is_whole_unit(*ns, column->type);
 }
 
+/* False: it may still fit otherwise. */
+static inline bool convert_short_epoch(const struct json_column *column,
+                                       const struct json_value *value, int64_t *ns)
+{
+    int64_t units;
+    return column->unit_ns && read_short_int(value, &units) && units > JSON_LEAST_TIME &&
+           !__builtin_mul_overflow(units, column->unit_ns, ns) && is_whole_unit(*ns, column->type);
+}
+
 static bool convert_value(const struct json_column *column, const struct json_value *value,
                           void *data, int64_t i)
 {
@@ -309,8 +318,11 @@ static inline bool convert_usual(const struct json_column *column, const struct 
     if (column->type == DK_FLOAT64)
         return value->kind == JSON_NUMBER &&
                csv_float_fast(value->text, value->text + value->nbytes, '.', &((double *)data)[i]);
-    return type_base(column->type) == DK_TIMESTAMP &&
-           convert_iso_time(column, value, last_day, &((int64_t *)data)[i]);
+    if (type_base(column->type) != DK_TIMESTAMP)
+        return false;
+    return value->kind == JSON_NUMBER
+               ? convert_short_epoch(column, value, &((int64_t *)data)[i])
+               : convert_iso_time(column, value, last_day, &((int64_t *)data)[i]);
 }
 
 bool json_fits(const struct json_column *column, const struct json_value *value,
@@ -321,7 +333,7 @@ bool json_fits(const struct json_column *column, const struct json_value *value,
         double real;
     } converted;
     return convert_usual(column, value, last_day, &converted, 0) ||
-           json_is_missing(column, value) || convert_value(column, value, &converted, 0);
+           convert_value(column, value, &converted, 0) || json_is_missing(column, value);
 }
 
 dk_status json_convert(const struct json_column *column, const struct json_value *values,

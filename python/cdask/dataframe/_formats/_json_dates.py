@@ -1,4 +1,4 @@
-"""Dates such as 03/02/2024 in JSON that pandas reads. It guesses the order of day and month anew in each part, or for each value."""
+"""Dates such as 03/02/2024 in JSON that pandas reads. It guesses the order of day and month anew in each part."""
 from __future__ import annotations
 
 import re
