@@ -7,6 +7,8 @@ from table_fixtures import deltalake
 from test_table_writing import Delta, data_files, ids, numbers, table  # noqa: F401
 
 import cdask.dataframe as dd
+from cdask.dataframe._formats._tables._delta_writing import DeltaWrite
+from cdask.dataframe._formats._tables._iceberg_writing import IcebergWrite
 
 pytestmark = pytest.mark.filterwarnings("ignore:Iceberg scan planning")
 
@@ -48,6 +50,47 @@ def test_one_handle_writes_again_and_again(table):
     assert ids(table) == [4, 5]
 
 
+def test_calls_that_change_nothing_do_not_update_it(table):
+    table.write(numbers(0), "append", partition_by="k")
+    handle = load(table)
+    table.write(numbers(1), "append")
+    write(numbers(), handle, "overwrite_partitions")
+    with pytest.raises(ValueError, match="no column 'other'"):
+        write(numbers(2).assign(other=1), handle, "append")
+    if isinstance(table, Delta):
+        write(numbers(2), handle, "ignore")
+        with pytest.raises(FileExistsError):
+            write(numbers(2), handle, "error")
+        assert len(dd.read_delta(handle)) == len(dd.read_delta(handle, version=0)) == 1
+    else:
+        assert len(dd.read_iceberg(handle)) == len(dd.read_iceberg(handle, snapshot_id=handle.current_snapshot().snapshot_id)) == 1
+    with pytest.raises(RuntimeError, match=STALE):
+        write(numbers(3), handle, "overwrite")
+    assert ids(table) == [0, 1]
+
+
+@pytest.mark.parametrize("loses_answer", [False, True])
+def test_a_commit_right_after_its_own_is_not_loaded(table, monkeypatch, loses_answer):
+    table.write(numbers(0), "append")
+    handle, kind = load(table), DeltaWrite if isinstance(table, Delta) else IcebergWrite
+    attempt = kind.attempt
+
+    def followed(self):
+        monkeypatch.undo()
+        attempt(self)
+        table.write(numbers(2), "append")
+        if loses_answer:
+            raise OSError("no answer")
+
+    monkeypatch.setattr(kind, "attempt", followed)
+    write(numbers(1), handle, "append")
+    read = dd.read_delta if isinstance(table, Delta) else dd.read_iceberg
+    for rows in numbers(3), read(handle):
+        with pytest.raises(RuntimeError, match="Nothing was committed"):
+            write(rows, handle, "overwrite")
+    assert ids(table) == [0, 1, 2]
+
+
 def test_a_table_that_was_made_anew_is_another(table):
     table.write(numbers(1), "append")
     handle = load(table)
@@ -56,6 +99,7 @@ def test_a_table_that_was_made_anew_is_another(table):
     else:
         table.catalog.drop_table("db.t")
     table.write(numbers(2), "append")
+    write(numbers(4), handle, "append")
     with pytest.raises(RuntimeError, match=STALE):
         write(numbers(3), handle, "overwrite")
 

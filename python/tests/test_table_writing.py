@@ -427,6 +427,12 @@ def test_a_level_that_repeats_its_column_is_stored_once(table):
     rows = numbers(1, 2).set_index("id", drop=False)
     table.write(rows.map_partitions(lambda part: calls.append(len(part)) or part, meta=rows), "append")
     table.write(numbers(3, 4, keys=["a", None]).astype({"k": "category"}).set_index("k", drop=False, sort=False), "append")
-    with pytest.raises(ValueError, match="level 'id' differs from the column"):
-        table.write(rows.assign(id=1), "append")
     assert table.by_makers().column_names == ["id", "k"] and ids(table) == [1, 2, 3, 4] and calls == [2]
+
+
+@pytest.mark.parametrize("mode", ["append", "overwrite"])
+def test_a_level_for_which_the_table_has_no_column_is_left_out(table, mode):
+    table.write(numbers(1), "append")
+    with pytest.warns(UserWarning, match="level 'id' is not stored"):
+        table.write(numbers(7, 7).groupby(["id", "k"]).agg({"id": "count"}), mode)
+    assert table.by_makers().column_names == ["id", "k"] and ids(table) == ([1, 2] if mode == "append" else [2])

@@ -36,5 +36,11 @@ def note_chosen_versions() -> None:
     after_import("deltalake", wrap_calls)
 
 
+def advance(table: Any, version: int) -> None:
+    """Loads a version that the program has not asked for."""
+    table.load_as_version(version)
+    vars(table).pop(CHOSEN, None)
+
+
 def has_chosen_version(table: Any) -> bool:
     return bool(getattr(table, CHOSEN, None) == table.version())

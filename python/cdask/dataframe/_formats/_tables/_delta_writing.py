@@ -19,6 +19,7 @@ from ._delta_constraints import GENERATED, Constraints, constraints_of
 from ._delta_filters import Keys, partition_test
 from ._delta_history import History
 from ._delta_log import COLUMN_ID, PRIMITIVES, Address, Files, Layout
+from ._delta_time_travel import advance
 from ._index import with_index_as_columns
 from ._reads import note_overwrite, restored_versions
 from ._snapshots import Snapshot, identity
@@ -90,6 +91,7 @@ class DeltaWrite:
         self.is_replaced: Callable[[Keys], bool] = lambda keys: True
         self.reads: dict[int, set[str]] = {}  # of note_overwrite()
         self.actions: list[Any] = []
+        self.version = -1  # that the last attempt was to commit
 
     @property
     def replaces(self) -> bool:
@@ -231,6 +233,13 @@ class DeltaWrite:
         self.actions = [self.transactions.AddAction(file.path, file.size, self.partition_values(keys_of(file)), now_ms, True,
                                                     statistics_json(file, indexed)) for file in folder.files]
         commit_once(self, folder.discard)
+        if self.loaded is not None and (self.actions or self.mode != "overwrite_partitions"):
+            self.update_loaded()
+
+    def update_loaded(self) -> None:
+        """To this commit and no further: an overwrite through it may replace all that it has loaded."""
+        if self.table is not None and self.table.metadata().id == self.loaded.metadata().id:
+            advance(self.loaded, self.version)
 
     def check_written(self, folder: DataFolder, stored: Mapping[str, pa.Field]) -> None:
         for name, one in stored.items():
@@ -319,6 +328,7 @@ class DeltaWrite:
     def attempt(self) -> None:
         properties = self.transactions.CommitProperties(self.custom_metadata | {WRITE_ID: self.write_id}, max_commit_retries=0)
         schema, partition_by = self.layout.schema, self.layout.partition_by
+        self.version = 0 if self.table is None else self.table.version() + 1
         if self.table is None:
             self.transactions.create_table_with_add_actions(
                 self.address.uri, schema, self.actions, "error", partition_by, **self.creation,

@@ -96,7 +96,7 @@ class IcebergWrite:
         self.mode, self.write_id = mode, new_write_id()
         self.catalog = given.catalog if is_table(CALL, given) else load_catalog(CALL, catalog_name, properties)
         self.identifier = given.name() if is_table(CALL, given) else given
-        self.loaded = given if is_table(CALL, given) else None
+        self.loaded: Any = given if is_table(CALL, given) else None
         self.table: Any = None
         self.creation: Any = None  # the transaction that creates the table
         self.refresh()
@@ -216,6 +216,16 @@ class IcebergWrite:
             folder.discard()
             raise
         commit_once(self, folder.discard)
+        if self.loaded is not None and (self.files or self.mode != "overwrite_partitions"):
+            self.update_loaded()
+
+    def update_loaded(self) -> None:
+        """To this commit and no further: an overwrite through it may replace all that it has loaded."""
+        table, loaded = self.table, self.loaded
+        newest = table and table_key(table) == table_key(loaded) and table.current_snapshot()
+        if newest and newest.summary and newest.summary[WRITE_ID] == self.write_id:
+            loaded.metadata, loaded.metadata_location = table.metadata, table.metadata_location
+            loaded.io, loaded.config = table.io, table.config  # as refresh() does, since vended credentials expire
 
     def statistics(self, file: DataFile, schema: pa.Schema) -> dict[str, dict[int, Any]]:
         """Parquet's plain encoding is Iceberg's, but for decimals."""

@@ -21,16 +21,22 @@ def are_equal(level: Any, column: Any, compute_kwargs: Any) -> bool:
 
 def without_copies(call: str, rows: Any, renamed: dict[str, Any], is_new: bool, compute_kwargs: Any) -> Any:
     """`renamed` has the former names of levels. Drops those that repeat the column of that name, as after
-    set_index(drop=False).   Errors: ValueError."""
+    set_index(drop=False), and those for which the table has no column.   Errors: ValueError."""
     for stored, name in renamed.items():
-        if name in rows.columns and are_equal(rows[stored], rows[name], compute_kwargs):
+        is_hidden = name in rows.columns
+        if is_hidden and are_equal(rows[stored], rows[name], compute_kwargs):
             rows = rows.drop(columns=stored)
         elif is_new:
             advise(f"{call}: the index level {name!r} is not stored under its name, which is taken, but as {stored!r}. To choose "
                    "a name, call rename_axis(); to drop the index, call reset_index(drop=True)")
+        elif is_hidden:
+            advise(f"{call}: the index level {name!r} is not stored: it differs from the column of that name, and the table has no "
+                   "other column for it. To store both, rename one and add it to the table; to drop the index without this "
+                   "warning, call reset_index(drop=True)")
+            rows = rows.drop(columns=stored)
         else:
-            raise ValueError(f"{call}: the index level {name!r} differs from the column of that name, and the table has no other "
-                             "column for it: rename one of them, or drop the index with reset_index(drop=True)")
+            raise ValueError(f"{call}: the name of the index level {name!r} is taken, and the table has no other column for it: "
+                             "rename it, or drop the index with reset_index(drop=True)")
     return rows
 
 

@@ -8,7 +8,7 @@ from ..._operations._row_arguments import summary_as_rows
 from ._access import imported
 from ._delta_log import Address
 from ._delta_writing import write_delta
-from ._iceberg_log import is_table, properties_of
+from ._iceberg_log import properties_of
 from ._iceberg_writing import IcebergWrite
 from ._index import with_index_as_columns
 
@@ -109,8 +109,6 @@ def write_to_delta(rows: Any, *, path: Any, mode: str, partition_by: str | Seque
                 creation={"name": name, "description": description, "configuration": configuration},
                 custom_metadata=custom_metadata, compression=compression, row_group_size=row_group_size,
                 compute_kwargs=compute_kwargs)
-    if loaded is not None:
-        loaded.update_incremental()
 
 
 def write_to_iceberg(data: Any, *, table_identifier: Any, catalog_name: str | None, catalog_properties: Mapping[str, Any] | None,
@@ -127,5 +125,3 @@ def write_to_iceberg(data: Any, *, table_identifier: Any, catalog_name: str | No
     rows = with_index_as_columns("to_iceberg", data, columns, compute_kwargs)
     write.plan(rows, location, partition_by, table_properties)
     write.write(rows, storage_options, row_group_size, compute_kwargs)
-    if is_table("to_iceberg", table_identifier):
-        table_identifier.refresh()
