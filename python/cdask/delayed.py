@@ -15,6 +15,7 @@ from ._binding._annotations import annotations_of_call
 from ._support._clients import is_dask_future
 from ._support._collector import untrack
 from ._support._shown_values import or_of_value
+from ._support._tracebacks import with_short_tracebacks
 from ._on_dask._dask_protocol import DaskDelayed
 from ._binding._lifetime import Handle, Lazy
 from ._tasks import UNEVALUATED, Call, Slot
@@ -174,6 +175,7 @@ class Delayed(DaskDelayed, Lazy):
         _assign(self, "_label", label)
         _assign(self, "_nout", nout)
 
+    @with_short_tracebacks
     def compute(self, **options):
         """Runs the calls and returns the result.
 
@@ -194,6 +196,7 @@ class Delayed(DaskDelayed, Lazy):
         """
         return _compute.compute([self], **options)[0]
 
+    @with_short_tracebacks
     def persist(self, **options):
         """Runs the calls now and keeps the result. It stays in memory or, if a client is open, on its cluster. On a
         cluster this does not wait for the result.

@@ -13,6 +13,7 @@ import sys
 from . import _abi, _compute, _context, _tasks
 from ._conversion import _values
 from ._binding._errors import call, check
+from ._support._tracebacks import with_short_tracebacks
 from .delayed import _identity
 
 
@@ -25,6 +26,7 @@ def is_dask_graph(dsk):
 
 
 def _getter(name, title):
+    @with_short_tracebacks
     def get(dsk, keys, num_workers=None, **unknown):
         if is_dask_graph(dsk):
             from ._for_dask import _from_dask

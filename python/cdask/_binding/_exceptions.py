@@ -16,8 +16,9 @@ import traceback
 from .. import _abi
 from .._serializing import _pickling
 from .._support import _forked
-from .._serializing._pickled_exceptions import Frames, alone, bare, portable, summary
+from .._serializing._pickled_exceptions import Frames, alone, bare, portable, rebuilt, summary
 from .._support._redact import redacted, without_secrets
+from .._support._tracebacks import shorten
 
 # {number: exception}, oldest first. If several tasks fail at once, only the exception of one is taken. The others are
 # dropped by their Failures, or if they have none, to make room.
@@ -36,6 +37,8 @@ _lock = _forked.guarded(threading.RLock())  # for threads of the owner; between 
 
 class RemoteTraceback(Exception):
     """Where an exception was raised in a forked process."""
+
+    places = ()  # of its Frames
 
     def __str__(self):
         return f'\n"""\n{self.args[0]}"""'
@@ -158,10 +161,17 @@ def take(message):
         _receive()
         for number in NUMBER.findall(message):
             if number in _raised:
-                return _raised.pop(number)
+                return _with_remote_frames(_raised.pop(number))
             if number in _of_storage:
                 return _take_storage_error(number)
     return None
+
+
+def _with_remote_frames(problem: BaseException) -> BaseException:
+    """Only for one that is taken: rebuilt frames keep their callers alive."""
+    if problem.__traceback__ is None and isinstance(problem.__cause__, RemoteTraceback):
+        return problem.with_traceback(rebuilt(problem.__cause__.places))
+    return problem
 
 
 def _take_storage_error(number: str) -> BaseException:
@@ -198,7 +208,9 @@ def open_anonymous_file() -> int:
 
 
 def _cross(number, problem, is_of_storage):
+    shorten(problem)
     told = RemoteTraceback("".join(traceback.format_exception(problem)))
+    told.places = Frames(problem.__traceback__).places
     data = pickle.dumps((number, alone(problem), told, is_of_storage))
     with _locked_file():
         os.write(_crossing, len(data).to_bytes(8, "little") + data)

@@ -8,10 +8,12 @@ from .._binding import _errors
 from .._on_dask import _dask_protocol
 from .._support import _shown
 from .._support._dot import with_attributes
+from .._support._tracebacks import with_short_tracebacks
 from .._tasks import filled
 from ._traversal import collect, is_collection
 
 
+@with_short_tracebacks
 def compute(*args, traverse=True, **options):
     """Computes several lazy objects at once. Work that they share is done once.
 
@@ -49,6 +51,7 @@ def compute(*args, traverse=True, **options):
     return replaced(args, traverse, "compute", options)
 
 
+@with_short_tracebacks
 def persist(*args, traverse=True, **options):
     """Computes several lazy objects now and keeps the results. They stay in memory or, if a client is open, on its
     cluster. On a cluster this does not wait for the results.

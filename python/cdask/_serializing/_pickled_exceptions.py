@@ -9,6 +9,7 @@ from .._moved import keep_path
 from .._support._os_errors import os_error
 from ._pickling import Unpickler, pickled, summary, unpickled
 from .._support._redact import without_secrets
+from .._support._tracebacks import shorten, shortened
 
 # They are left out of tracebacks.
 RUNNERS = [__file__.replace("_serializing/_pickled_exceptions", name) for name in ("_tasks", "_services")]
@@ -125,7 +126,8 @@ def received(raised):
             problem = _file_errors.missing(problem.args[0])
         elif type(problem) is OSError and len(problem.args) == 1:
             problem = os_error(str(problem))
-    return without_secrets(problem.with_traceback(received_traceback(raised)))
+    shorten(problem.with_traceback(received_traceback(raised)))
+    return without_secrets(problem)
 
 
 def readable(text):
@@ -149,7 +151,7 @@ def received_traceback(raised):
         found = [unpickled(raised["traceback"]) if raised.get("traceback") else None]
     except Exception:
         return None
-    return found.pop() if isinstance(found[0], types.TracebackType) else None  # no variable may keep it, as in rebuilt()
+    return shortened(found.pop()) if isinstance(found[0], types.TracebackType) else None  # no variable may keep it, as in rebuilt()
 
 
 keep_path(bare, linked, rebuilt)

@@ -1,4 +1,5 @@
 """Pickles Python objects for other processes."""
+import collections
 import enum
 import importlib
 import io
@@ -7,6 +8,7 @@ import pickle
 import sys
 import threading
 import traceback
+import types
 from collections.abc import Callable
 from typing import Any
 
@@ -18,6 +20,25 @@ from .._support._forked import guarded, is_forked
 # No fork happens while a thread is inside cloudpickle's table of classes: the new process would wait for it for ever.
 if (_table := _patches.find(_patches.CLASS_LOCK)) is not _patches.MISSING:
     guarded(_table)
+
+
+def _code_with_file(code: types.CodeType) -> Any:
+    """Since 3.1.3 cloudpickle replaces the file's name, the first string among the arguments. Tracebacks need it."""
+    function, args = cloudpickle.Pickler.dispatch_table[types.CodeType](code)
+    at = next(i for i, one in enumerate(args) if type(one) is str)
+    # A copy, since the pickle must not depend on which strings are the same object.
+    return function, (*args[:at], "".join(code.co_filename), *args[at + 1:])
+
+
+class ValuePickler(cloudpickle.Pickler):
+    """Includes the functions and classes that other processes cannot import."""
+
+    dispatch_table = collections.ChainMap({types.CodeType: _code_with_file}, *cloudpickle.Pickler.dispatch_table.maps)
+
+
+def pickled_by_value(thing: Any) -> bytes:
+    ValuePickler(file := io.BytesIO(), 5).dump(thing)
+    return file.getvalue()
 
 
 class Purpose(enum.Enum):
@@ -51,7 +72,7 @@ def pickled(thing):
             return data
     except Exception:
         pass
-    return cloudpickle.dumps(thing)
+    return pickled_by_value(thing)
 
 
 def serialized(thing, pickled=pickled):
@@ -174,4 +195,4 @@ def pickled_in_parts(thing, memo=None, kind=Buffers):
     except Exception:
         pass
     buffers.clear()
-    return dumped(cloudpickle.Pickler, thing, buffers, {} if memo is None else memo), buffers
+    return dumped(ValuePickler, thing, buffers, {} if memo is None else memo), buffers

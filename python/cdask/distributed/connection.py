@@ -19,6 +19,7 @@ import time
 from .. import _abi, _context, _tasks
 from .._conversion import _values
 from .._support._clients import by_handle, current_client, open_clients
+from .._support._tracebacks import shorten
 from .._on_dask._dask_recovery import register_by_own_client
 from .._binding._errors import call
 from .._binding._ignored import warn_of_unused
@@ -296,7 +297,11 @@ class Connection:
         async def soon():
             if future is not None and future._handle:
                 await done_soon(future)
-            return await asyncio.to_thread(work)
+            try:
+                return await asyncio.to_thread(work)
+            except Exception as problem:
+                shorten(problem)
+                raise
         return soon()
 
     def _future_of(self, handle):

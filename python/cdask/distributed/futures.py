@@ -16,6 +16,7 @@ from .._binding._errors import call
 from .._binding._kept_futures import KEPT
 from .._binding._lifetime import Lazy
 from .._support._shown import escaped
+from .._support._tracebacks import with_short_tracebacks
 from .._conversion._values import typename
 from .._binding._waiting import seconds
 from ..delayed import delayed
@@ -217,6 +218,7 @@ class Future(DaskDelayed):
         """
         return self.status == "cancelled"
 
+    @with_short_tracebacks
     def result(self, timeout=None):
         """Waits for the result and fetches it.
 

@@ -19,6 +19,8 @@ from typing import Any
 
 import cloudpickle
 
+from .._serializing._pickling import pickled_by_value
+
 HOOKS = ("setup", "teardown", "transition")
 READ_AT_START = r"(LD_|MALLOC_|C?DASK_|PYTHON).*|.*_NUM_THREADS"  # variables that a running process no longer looks at
 
@@ -209,7 +211,7 @@ def by_value(thing: Any) -> bytes:
     module = sys.modules[__name__]
     cloudpickle.register_pickle_by_value(module)
     try:
-        return cloudpickle.dumps(thing)
+        return pickled_by_value(thing)
     finally:
         cloudpickle.unregister_pickle_by_value(module)
 

@@ -14,6 +14,7 @@ from .._conversion import _values
 from .._binding._annotations import listed
 from .._binding._errors import call
 from .._binding._waiting import seconds
+from .._support._tracebacks import with_short_tracebacks
 from .answers import key_of
 from .futures import Future
 from .futures_of import futures_of
@@ -36,6 +37,7 @@ class Results:
         """
         return {one.key: types.SimpleNamespace(status=one.status) for one in list(self._futures) if one._handle}
 
+    @with_short_tracebacks
     def gather(self, futures, errors="raise", direct=None, asynchronous=None) -> Any:
         """Fetches results.
 

@@ -12,6 +12,7 @@ from .._serializing import _pickling
 from .._binding._annotations import SubmitOptions
 from .._calls import Batch, Call, Keywords, current_batch
 from .._support._collector import collector_paused
+from .._support._tracebacks import with_short_tracebacks
 from .._compute import Options, journaled, run_on
 from .._binding._errors import call
 from .._binding._ignored import warn_of_unused
@@ -245,6 +246,7 @@ class Submitting:
         """
         return ClientExecutor(self, **kwargs)
 
+    @with_short_tracebacks
     def compute(self, collections, sync=False, optimize_graph=True, workers=None, allow_other_workers=False,
                 resources=None, retries=0, priority=0, fifo_timeout="60s", actors=None, traverse=True):
         """Starts to compute lazy collections on the cluster.
@@ -340,6 +342,7 @@ class Submitting:
             allow_other_workers=allow_other_workers, resources=resources, retries=retries, priority=priority)
         return list(made) if many else made[0]
 
+    @with_short_tracebacks
     def get(self, dsk, keys, workers=None, allow_other_workers=None, resources=None, sync=True, asynchronous=None,
             direct=None, retries=None, priority=0, fifo_timeout="60s", actors=None, **kwargs):
         """Runs a task graph on the cluster. Like :func:`cdask.get_sync`, it accepts a dict or a Dask graph.

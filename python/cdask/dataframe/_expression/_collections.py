@@ -13,6 +13,7 @@ from ..._computing import _collections
 from ..._conversion import _arrow, _carried, _dtypes, _labels
 from ..._support import _shown
 from ..._support._shown_values import or_of_value
+from ..._support._tracebacks import with_short_tracebacks
 from typing import TYPE_CHECKING
 from typing import Any
 
@@ -26,6 +27,7 @@ class Collection(_lifetime.Lazy):
     __slots__ = ()
     __hash__ = object.__hash__
 
+    @with_short_tracebacks
     def compute(self, **options: Any) -> Any:
         """Computes the result.
 
@@ -55,6 +57,7 @@ class Collection(_lifetime.Lazy):
         """
         return _compute.compute([self], **options)[0]
 
+    @with_short_tracebacks
     def persist(self, **options: Any) -> Self:
         """Computes now and keeps the result, with the same number of partitions. The result stays in memory or, if a
         client is open, on its cluster. On a cluster this does not wait for the result.
