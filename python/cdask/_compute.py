@@ -20,7 +20,7 @@ from ._computing._steps import note_misfit
 from ._conversion import _values
 from ._native_misfits import ErrorsAsMisfits, NativeMisfit
 from ._serializing import _pickled_exceptions
-from ._support import _forked
+from ._support import _forked, _tracebacks
 from ._binding._annotations import SubmitOptions
 from ._calls import Batch
 from ._support._clients import by_handle, default_client, default_dask_client, is_dask_client, open_current_client
@@ -432,6 +432,7 @@ def perform(options, function, *arguments, discard=None, use=None):
         options.caller.failures.close()
         if discard:
             call.abandon(discard)
+        _tracebacks.shorten(problem)  # the reader of a stream is inside no public call
         raise
     if not options.is_streamed:
         options.caller.failures.close()

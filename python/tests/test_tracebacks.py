@@ -9,7 +9,7 @@ import pytest
 
 import cdask
 import cdask.dataframe as dd
-from cdask.distributed import Client
+from cdask.distributed import Client, as_completed
 
 PACKAGE = os.path.dirname(cdask.__file__) + os.sep
 WRAPPERS = 0 if sys.version_info >= (3, 11) else 1  # Python 3.10 keeps the frame that raises again
@@ -91,7 +91,8 @@ def test_futures_and_graphs(client):
     check(future.traceback())
     check(future.exception().__traceback__)
     for call, *args in [(future.result,), (client.gather, [future]), (client.get, {"x": (SHARE, 7)}, "x"),
-                        (cdask.threaded.get, {"x": (SHARE, 7)}, "x")]:
+                        (cdask.threaded.get, {"x": (SHARE, 7)}, "x"), (client.run, SHARE, 7),
+                        (next, as_completed([future], with_results=True))]:
         check(raised(ZeroDivisionError, call, *args).__traceback__)
 
 

@@ -12,6 +12,7 @@ from .._binding._warnings import Told
 from .._conversion import _native_value, _values
 from .._conversion._native_value import NativeValue
 from .._serializing import _pickling
+from .._support._tracebacks import with_short_tracebacks
 from . import _dask_bundle
 from ._dask_memory import keep_warm
 
@@ -38,6 +39,7 @@ def arrived(argument: Any) -> Any:
     return _native_value.unpacked(*argument.parts) if type(argument) is _native_value.Received else argument
 
 
+@with_short_tracebacks
 def enter(build: str, verb: str, *arguments: Any) -> Any:
     """Calls one of VERBS for a client. Its first parameter must stay: every release has to recognize every other."""
     if build != BUILD:

@@ -1,4 +1,5 @@
 """Pickles exceptions for other processes, with their causes and tracebacks."""
+import ast
 import io
 import pickle
 import re
@@ -96,7 +97,9 @@ def rebuilt(places):
     """Makes a traceback through `places`: (file, line, function), the outermost first. None if there are none."""
     trace = None
     for filename, line, name in reversed(places):
-        code = compile("\n" * ((line or 1) - 1) + "raise problem", filename, "exec").replace(co_name=name)
+        at = {"lineno": line or 1, "end_lineno": line or 1, "col_offset": -1, "end_col_offset": -1}  # so nothing is underlined
+        module = ast.Module([ast.Raise(ast.Name("problem", ast.Load(), **at), **at)], [])
+        code = compile(module, filename, "exec").replace(co_name=name)
         try:
             exec(code, {"problem": Exception, "__name__": name})
         except Exception as problem:

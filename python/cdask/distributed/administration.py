@@ -9,6 +9,7 @@ from .._serializing import _pickling
 from .._binding._annotations import listed
 from .._binding._waiting import answered_within, seconds, waited
 from .._binding._warnings import advise
+from .._support._tracebacks import with_short_tracebacks
 from . import plugins, versions
 from .absent import ON_DASK
 from .answers import key_of, lines_of, pairs_of, raised_in
@@ -402,6 +403,7 @@ class Administration:
                 return address
         raise ValueError(f"there is no worker {worker!r}")
 
+    @with_short_tracebacks
     def run(self, function, *args, workers=None, wait=True, nanny=False, on_error="raise", **kwargs):
         """Calls a function on all workers, outside of their tasks.
 

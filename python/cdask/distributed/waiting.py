@@ -8,6 +8,7 @@ from concurrent.futures import CancelledError
 from typing import Any
 
 from .._binding._waiting import seconds
+from .._support._tracebacks import with_short_tracebacks
 from .actors import ActorFuture
 from .cancelled import FuturesCancelledError
 from .completion import Tally, until
@@ -196,6 +197,7 @@ class as_completed:
     def __iter__(self):
         return self
 
+    @with_short_tracebacks
     def __next__(self) -> Any:
         if self.is_empty():
             raise StopIteration
