@@ -1,11 +1,14 @@
 """The paths that modules had in earlier releases, whose pickles and clients name them."""
 from __future__ import annotations
 
+import functools
 import importlib
 import sys
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any
+
+from ._support._after_import import after_import
 
 FROM_THE_TOP = {
     "_support": "_absent _advice _after_import _clients _collector _data_warning _dot _file_errors _forked _os_errors "
@@ -56,8 +59,50 @@ PATHS |= {f"cdask.dataframe.{old}": ".".join(["cdask.dataframe", *old.split(".")
 SPLIT = {
     "cdask.dataframe._operations._columns": "_drop _renaming _iloc _categorical",
     "cdask.dataframe._operations._distinct": "_duplicates_unique _value_counts",
+    "cdask.dataframe._operations._properties": "",
     "cdask.dataframe._operations._reshaping": "_melt _get_dummies _cut _explode",
 }
+
+# Former base classes of public ones, by their module in cdask.dataframe. A method's pickle names the class that had defined it.
+FORMER_BASES = {
+    "DataFrame": """_formats._orc:OrcWriting _formats._parquet_writing:ParquetWriting _formats._tables._methods:TableWriting
+        _operations._axes:FrameAxes _operations._casts:Casting _operations._columns:Columns _operations._distinct:DistinctRows
+        _operations._joins:Joining _operations._outputs:Records _operations._properties:FrameProperties
+        _operations._ranking:FrameRanking _operations._reshaping:Reshaping _operations._sorting:Labelling
+        _statistics:FrameStatistics""",
+    "Series": """_operations._axes:SeriesAxes _operations._columns:Labels _operations._distinct:DistinctValues
+        _operations._properties:SeriesProperties _operations._ranking:SeriesRanking _operations._transformed:Transformed
+        _statistics:SeriesStatistics""",
+    "DataFrame Series": """_formats._sql_writing:SqlWriting _formats._writing:Writing _functions._mapped:Overlapping
+        _operations._aggregate:Aggregating _operations._aligned:Aligning _operations._axes:Axes _operations._distinct:Distinct
+        _operations._outputs:Arrays _operations._partition_calls:PartitionCalls _operations._partitions:Partitioned
+        _operations._sorting:Sorting _operations._time_index:Timed _statistics:Statistics _windows._time_series:TimeSeries""",
+    "DataFrame Series GroupBy": "_operations._columns:Common",
+}
+
+
+class FormerBase:
+    """Has the methods of the public classes that it was a base of."""
+
+    def __init__(self, heirs: str) -> None:
+        self._heirs = heirs
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_") and name != "__dataframe__":
+            raise AttributeError(name)
+        package = importlib.import_module("cdask.dataframe")
+        methods = {getattr(getattr(package, heir), name, None) for heir in self._heirs.split()}
+        if methods == {None}:
+            raise AttributeError(name)
+        return methods.pop() if len(methods) == 1 else functools.partial(call_method, name)
+
+
+def call_method(name: str, owner: Any, /, *args: Any, **kwargs: Any) -> Any:
+    return getattr(owner, name)(*args, **kwargs)
+
+
+def add_former_base(module: str, name: str, heirs: str) -> None:
+    setattr(sys.modules[module], name, FormerBase(heirs))
 
 
 class Importer:
@@ -93,3 +138,7 @@ def keep_path(*things: Any) -> None:
 
 def install() -> None:
     sys.meta_path.append(Importer())
+    for heirs, bases in FORMER_BASES.items():
+        for old, name in (f"cdask.dataframe.{base}".split(":") for base in bases.split()):
+            module = PATHS.get(old, old)
+            after_import(module, functools.partial(add_former_base, module, name, heirs))

@@ -4,6 +4,7 @@ python/tests/test_cluster_members.py compares the tables with the installed Dask
 """
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 from typing import Any, TypeVar
 
@@ -33,15 +34,18 @@ FUTURE = {"`Future(future.key, client)` makes a future for another key or client
 
 
 class Refused:
-    """A member that raises AttributeError. Unlike __getattr__(), it does not slow down the others."""
+    """A member that raises AttributeError, unless a class that is mixed in behind `owner` has it. Unlike __getattr__(), it does not
+    slow down the others."""
 
-    def __init__(self, name: str, advice: str) -> None:
-        self.name, self.advice = name, advice
+    def __init__(self, owner: Any, name: str, advice: str) -> None:
+        self.owner, self.name, self.advice = owner, name, advice
         self.__doc__ = f"Not supported. {advice}."
 
     def __get__(self, instance: Any, owner: type) -> Any:
         if instance is None:
             return self
+        with contextlib.suppress(AttributeError):
+            return getattr(super(self.owner, instance), self.name)
         raise AttributeError(f"cdask has no {owner.__name__}.{self.name}. {self.advice}", name=self.name)
 
 
@@ -49,7 +53,7 @@ def refusing(table: dict[str, str]) -> Callable[[Class], Class]:
     def decorate(owner: Class) -> Class:
         for advice, names in table.items():
             for name in names.split():
-                setattr(owner, name, Refused(name, advice))
+                setattr(owner, name, Refused(owner, name, advice))
         return owner
     return decorate
 

@@ -15,9 +15,10 @@ from .absent import ON_DASK
 from .answers import key_of, lines_of, pairs_of, raised_in
 from .futures_of import futures_of
 from .memory_manager import MemoryManager
+from .plugin_methods import PluginMethods
 
 
-class Administration:
+class Administration(PluginMethods):  # under which pickles of earlier releases name its methods
     """The methods of a client that manage its cluster."""
 
     # What the scheduler knows

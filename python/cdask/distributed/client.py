@@ -7,6 +7,7 @@ import weakref
 from .. import config
 from .._support import _submodules, _upcalls
 from .._support._clients import current_client, open_current_client
+from .._support._replaceable import replaceable
 from .._binding._ignored import warn_of_unused
 from .._binding._waiting import seconds
 from . import for_dask
@@ -15,7 +16,6 @@ from .administration import Administration
 from .callbacks import Callbacks
 from .connection import Connection
 from .opened import client_for, default_client
-from .plugin_methods import PluginMethods
 from .published import Publishing
 from .records import Records
 from .results import Results
@@ -28,7 +28,7 @@ __all__ = ["Client", "Security", "default_client", "get_client"]
 
 
 @_upcalls.new_client.provide
-class Client(Connection, Submitting, Results, Administration, PluginMethods, Publishing, Records, Absent):
+class Client(Connection, Submitting, Results, Administration, Publishing, Records, Absent):
     """A connection to a scheduler. While it is open, computations run on the scheduler's cluster.
 
     Follows :class:`dask.distributed.Client`. ``with Client() as client`` closes it at the end of the block. With
@@ -95,8 +95,8 @@ class Client(Connection, Submitting, Results, Administration, PluginMethods, Pub
             raise TypeError(f"Scheduler address must be a string or a Cluster instance, got {type(address)}")
         timeout = config.get("distributed.comm.timeouts.connect", None) if timeout is None else timeout
         self.asynchronous, self._timeout, self._is_default = asynchronous, seconds(timeout, 30), set_as_default
-        self.direct_to_workers = self._direct = direct_to_workers
-        self.scheduler_file = self._scheduler_file = scheduler_file
+        self._direct = direct_to_workers
+        self._scheduler_file = scheduler_file
         self._address, self._security, self._cluster_options = address, security, kwargs
         self._futures, self._kept = weakref.WeakSet(), weakref.WeakValueDictionary()  # those of persisted things
         self._watched, self._tokens, self._watcher = {}, itertools.count(1), None
@@ -104,6 +104,16 @@ class Client(Connection, Submitting, Results, Administration, PluginMethods, Pub
         self._callbacks_lock = threading.RLock()  # of the callbacks of all its futures
         if not asynchronous:
             self._start()
+
+    @replaceable
+    def direct_to_workers(self) -> bool | None:
+        """The argument of that name."""
+        return self._direct
+
+    @replaceable
+    def scheduler_file(self) -> str | None:
+        """The argument of that name."""
+        return self._scheduler_file
 
     @staticmethod
     def current(allow_global=True):

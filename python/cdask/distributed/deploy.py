@@ -14,6 +14,7 @@ import weakref
 from .. import _abi, _context, _tasks
 from .._support import _submodules, _upcalls
 from .._binding._errors import call
+from .._support._replaceable import replaceable
 from .._binding._ignored import DEFAULT_NONE, warn_of_unused
 from .._support._sizes import parse_bytes
 from . import absent, local_options, local_settings, local_workers
@@ -109,7 +110,7 @@ class LocalCluster:
                  ip=None, scheduler_port=0, silence_logs=30, dashboard_address=":8787", worker_dashboard_address=None,
                  asynchronous=False, name=None, security=None, protocol=None, interface=None, memory_limit=DEFAULT_NONE,
                  resources=None, local_directory=None, nanny=True, **worker_kwargs):
-        self.processes = processes = processes is None or processes
+        self._has_processes = processes = processes is None or processes
         memory_limit = "auto" if memory_limit is DEFAULT_NONE else 0 if memory_limit is None else memory_limit
         self._handle, self._groups, self._has_nannies = None, [], processes and nanny
         self._owner = os.getpid()
@@ -149,6 +150,11 @@ class LocalCluster:
         except BaseException:
             self._close()
             raise
+
+    @replaceable
+    def processes(self) -> bool:
+        """Whether the workers are processes."""
+        return self._has_processes
 
     @property
     def scheduler_address(self):
@@ -412,7 +418,7 @@ class LocalCluster:
             group.end()
 
     def _start(self, count):
-        make = Processes if self.processes else Threads
+        make = Processes if self._has_processes else Threads
         group = make(self._next_name, count, self.scheduler_address, self)
         self._next_name += count
         self._groups.append(group)

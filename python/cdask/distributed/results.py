@@ -14,6 +14,7 @@ from .._conversion import _values
 from .._binding._annotations import listed
 from .._binding._errors import call
 from .._binding._waiting import seconds
+from .._support._replaceable import replaceable
 from .._support._tracebacks import with_short_tracebacks
 from .answers import key_of
 from .futures import Future
@@ -26,7 +27,7 @@ from .waiting import wait_for
 class Results:
     """The methods of a client that handle results."""
 
-    @property
+    @replaceable
     def futures(self) -> dict[Any, Any]:
         """The keys that this client holds futures for.
 

@@ -5,6 +5,7 @@ import os
 import types
 from typing import Any
 
+from .._support._replaceable import replaceable
 from .absent import ON_DASK
 from .addresses import parts_of
 
@@ -19,11 +20,11 @@ class SchedulerView:
     def address(self) -> str:
         return str(self._cluster.scheduler_address)
 
-    @property
+    @replaceable
     def ip(self) -> str | None:
         return parts_of(self.address).host
 
-    @property
+    @replaceable
     def port(self) -> int | None:
         return parts_of(self.address).port
 

@@ -8,6 +8,7 @@ from concurrent.futures import CancelledError
 from typing import Any
 
 from .._binding._waiting import seconds
+from .._support._replaceable import replaceable
 from .._support._tracebacks import with_short_tracebacks
 from .actors import ActorFuture
 from .cancelled import FuturesCancelledError
@@ -131,7 +132,7 @@ class as_completed:
         for future in futures:
             self.add(future)
 
-    @property
+    @replaceable
     def queue(self) -> types.SimpleNamespace:
         """The futures that are done and have not been returned yet.
 

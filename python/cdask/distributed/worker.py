@@ -6,6 +6,7 @@ from typing import Any
 from .. import _tasks
 from .._tasks import Reschedule  # noqa: F401: is one of ours
 from .._support import _absent, _submodules, _upcalls
+from .._support._replaceable import replaceable
 from .._support._sizes import parse_bytes
 from . import worker_members
 from .local_workers import END, START
@@ -78,7 +79,7 @@ class Worker(Node):
     def __repr__(self):
         return f"<Worker: {self.address!r}>"
 
-    @property
+    @replaceable
     def worker_address(self) -> str:
         """The same as `address`."""
         return self.address
