@@ -11,7 +11,7 @@ from .._computing._collections import compute
 from ..delayed import delayed
 
 with _collector.lasting_objects():
-    from . import _dates, _for_dask, _hvplot, _recording  # noqa: F401 - _dates registers its classes
+    from . import _dates, _for_dask, _hvplot, _pickled_helpers, _recording  # noqa: F401 - _dates registers its classes
     from ._aggregation import Aggregation
     from ._dataframe import DataFrame
     from ._formats._tables import _delta_time_travel
@@ -126,3 +126,4 @@ _redact.guard_readers_and_writers(DataFrame, Series)
 _hvplot.add_accessor_on_import()
 _delta_time_travel.note_chosen_versions()
 _recording.record_calls(globals())
+_pickled_helpers.make_picklable()
