@@ -205,7 +205,68 @@ def test_labels_are_members_and_no_change_is_dropped():
     with pytest.raises(TypeError):
         counts.loc["a"] = 4
     with pytest.raises(TypeError, match="in place"):
-        counts.sort_values(inplace=True)
+        counts.sort_values().dropna(inplace=True)
+
+
+IN_PLACE = {
+    "fillna": lambda row: row.fillna(0, inplace=True),
+    "dropna": lambda row: row.dropna(inplace=True),
+    "drop": lambda row: row.drop("a", inplace=True),
+    "drop all": lambda row: row.drop(list(row.index), inplace=True),
+    "sort_values": lambda row: row.sort_values(ascending=False, inplace=True),
+    "rename": lambda row: row.rename({"a": 1, "b": "c"}, inplace=True),
+    "name": lambda row: row.rename("means", inplace=True),
+    "rename_axis": lambda row: row.rename_axis("column", inplace=True),
+    "reset_index": lambda row: row.reset_index(drop=True, inplace=True),
+    "clip": lambda row: row.clip(upper=row.min(), inplace=True),
+    "where": lambda row: row.where(row > 2, -1, inplace=True),
+    "update": lambda row: row.update({"b": 7}),
+}
+
+
+@pytest.mark.filterwarnings("ignore:The inplace keyword")
+@pytest.mark.parametrize("name", IN_PLACE)
+@pytest.mark.parametrize("reduction", ["mean", "count"])
+def test_a_reduction_changes_in_place(name, reduction):
+    rows = ROWS.assign(d=float("nan"))
+    lazy, expected = getattr(dd.from_pandas(rows, 2), reduction)(), getattr(rows, reduction)()
+    earlier = lazy + 0
+    assert (IN_PLACE[name](lazy) is None) == (IN_PLACE[name](expected) is None)
+    pd.testing.assert_series_equal(lazy.compute(), expected, check_dtype=len(expected) > 0, check_index_type=False)
+    pd.testing.assert_series_equal(earlier.compute(), getattr(rows, reduction)())
+
+
+@pytest.mark.filterwarnings("ignore::UserWarning")
+def test_a_changed_reduction_of_guessed_types_is_an_argument():
+    rows = ROWS.assign(d=float("nan"))
+    df = dd.from_pandas(rows, 2).map_partitions(lambda part: part / 2, meta=dict.fromkeys(rows, "int64"))
+    means = df.mean()
+    means.fillna(0, inplace=True)
+    pd.testing.assert_frame_equal(df.fillna(means).compute(), rows.fillna(rows.mean().fillna(0)) / 2, check_dtype=False)
+
+
+@pytest.mark.parametrize("end", ["head", "tail"])
+@pytest.mark.parametrize("table", [
+    lambda df, lib: df.sum(), lambda df, lib: df.sum().nlargest(3), lambda df, lib: df.sum().to_frame("n").n,
+    lambda df, lib: lib.concat([df.min(), df.max()], axis=1), lambda df, lib: df.describe()])
+def test_the_ends_of_a_reduction_are_computed(table, end):
+    ends, expected = getattr(table(dd.from_pandas(ROWS, 2), dd), end), getattr(table(ROWS, pd), end)(2)
+    assert type(ends(2)) is type(expected) and not isinstance(ends(2, compute=False), type(expected))
+    for found in ends(2), ends(n=2, npartitions=-1), ends(2, compute=False).compute(), pickle.loads(pickle.dumps(ends(2))):
+        dd.assert_eq(found, expected)
+
+
+def test_the_ends_of_a_reduction_can_still_be_computed():
+    df = dd.from_pandas(ROWS, 2).map_partitions(lambda part: part + 0, meta=ROWS)
+    first, expected = df.sum().head(2), ROWS.sum().head(2)
+    for found in first.compute(), first.persist().compute(), cdask.compute(first)[0], dd.concat([first]).compute():
+        pd.testing.assert_series_equal(found, expected)
+    assert df.sum().groupby([0, 0, 1]).head(1).sum().compute() == 14
+
+
+def test_the_function_to_orc(tmp_path):
+    dd.to_orc(dd.from_pandas(ROWS).sum().to_frame("n"), tmp_path, write_index=False)
+    assert dd.read_orc(tmp_path).n.compute().tolist() == ROWS.sum().tolist()
 
 
 def test_the_function_to_parquet(tmp_path):

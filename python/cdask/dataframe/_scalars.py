@@ -12,6 +12,7 @@ import numpy as np
 import pandas as pd
 
 from .. import _abi
+from .._computing._collections import compute
 from .._computing._replay import recorded, traced_copy
 from .._conversion import _axes, _carried, _dtypes, _labels, _logical
 from .._conversion._pandas_schema import decoded, restoring
@@ -33,7 +34,7 @@ from ._operations._operators import Operators, with_common_dtype
 from ._operations._row_arguments import summary_as_rows
 from ._operations import _scalar_results
 from ._support._in_place import become
-from ._support._mixed import OF_PARTITIONS, OUTPUTS, as_table, attribute_of, refuse_in_place, without_meta
+from ._support._mixed import ENDS, OF_PARTITIONS, OUTPUTS, as_table, attribute_of, is_in_place, without_meta
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -209,6 +210,11 @@ def named_row(convert: Any, name: Any, table: pd.DataFrame) -> pd.Series:
     return row
 
 
+def row_of(series: pd.Series) -> Row:
+    table = series.to_frame().T.reset_index(drop=True)
+    return _scalar_results.reduced(_from_memory.from_pandas(table.infer_objects()), "first")._named(series.name)
+
+
 def has_one_dtype(row: "Row") -> bool:
     """Whether each entry has the same type by itself as in the Series of all."""
     types = set(row._types())
@@ -324,12 +330,13 @@ class Row(RowBase, Foreign, Operators):
         if not name.startswith("_") and name in self._names() and not hasattr(pd.Series, name):
             return self[name]
         if not name.startswith("_") and callable(getattr(pd.Series, name, None)):
-            if name in OUTPUTS or name in ("str", "dt", "cat"):
+            if name in OUTPUTS or name in (*ENDS, "str", "dt", "cat"):
                 return attribute_of(self, name)
             method = delayed(Method(None, name))  # pandas has the values at once
 
             def call(*args: Any, **kwargs: Any) -> Any:
-                refuse_in_place(name, kwargs)
+                if is_in_place(name, kwargs):
+                    return self._change(name, args, kwargs)
                 return as_table(method(self, *args, **without_meta(pd.Series, name, args, kwargs)))
             return call
         if name in OF_PARTITIONS:
@@ -341,6 +348,13 @@ class Row(RowBase, Foreign, Operators):
         if name in DELAYED_ATTRIBUTES and name not in self._names():
             return attribute_of(self, name) if name in ("loc", "iloc", "at", "iat") else as_table(delayed(getattr)(self, name))
         raise missing(self, name, {}, pd.Series, otherwise="compute() gives a pandas.Series")
+
+    def _change(self, name: str, args: tuple, kwargs: dict[str, Any]) -> Row | None:
+        """Calls a method of pandas in place. That computes the entries, since they decide the labels and types of the result."""
+        series, args, kwargs = compute(self, args, kwargs)
+        returned = getattr(series, name)(*args, **kwargs)
+        become(self, row_of(series))
+        return None if returned is None else self
 
     def __contains__(self, label: Any) -> bool:
         return label in self.index

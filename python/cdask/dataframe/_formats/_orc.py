@@ -20,6 +20,7 @@ from ...delayed import delayed
 from .._calls._arguments import refuse
 from .._functions._meta import as_meta, example
 from .._functions._user_meta import with_index_of
+from .._operations._row_arguments import summary_as_rows
 from .._support._typed import with_columns
 from .._types._categories import as_values, is_category
 from ._by_files import from_parts
@@ -288,7 +289,7 @@ def to_orc(df: Any, path: Any, **kwargs: Any) -> Any:
     -------
     None or Delayed
     """
-    return df.to_orc(path, **kwargs)
+    return summary_as_rows(df).to_orc(path, **kwargs)
 
 
 def write_orc(data: Any, path: Any, engine: str, write_index: bool, compute: bool, compute_kwargs: dict[str, Any] | None) -> Any:

@@ -24,6 +24,7 @@ PATH_KEYWORDS = ("path", "path_or_buf", "path_or_buffer", "buf", "excel_writer")
 BINARY = "add sub mul truediv floordiv mod pow matmul and or xor".split()
 OPERATORS = *BINARY, *(f"r{name}" for name in BINARY), *"eq ne lt le gt ge neg pos abs invert getitem".split()
 OF_PARTITIONS = "map_overlap", "map_partitions", "repartition", "to_bag"  # methods that pandas lacks
+ENDS = "head", "tail"
 WITH_META = "apply", "combine", "map", "transform"  # methods to which programs for Dask pass a meta= that pandas lacks
 
 as_rows = Upcall()  # (table): it as a lazy dataframe or series
@@ -96,6 +97,8 @@ class TableAttribute(DelayedAttribute, DelayedTable):
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         refuse_in_place(self._attribute, kwargs)
         kwargs = without_meta(pd.DataFrame, self._attribute, args, kwargs)
+        if self._attribute in ENDS:
+            return end_of(self._owner, self._attribute, *args, **kwargs)
         if self._attribute in OF_PARTITIONS:
             return getattr(as_rows(self._owner), self._attribute)(*args, **kwargs)
         if self._attribute in OUTPUTS or type(self._owner) is TableAttribute and self._owner._attribute == "plot":
@@ -128,8 +131,27 @@ def is_part_of_owner(table: DelayedTable) -> bool:
         hasattr(kind, table._attribute) for kind in (pd.DataFrame, pd.Series))
 
 
+def end_of(table: Any, name: str, /, n: int = 5, npartitions: int = 1, compute: bool = True) -> Any:
+    """head() or tail(). As in Dask, that of rows is computed, and that of groups is not."""
+    if not compute:
+        return as_table(delayed(end_and_kind, name)(table, name, n)[0])
+    made, is_of_rows = delayed(end_and_kind, name)(table, name, n).compute()
+    if not is_of_rows:
+        return as_table(delayed(made))
+    vars(made)["compute"] = vars(made)["persist"] = lambda **options: made  # programs for earlier releases call them
+    return made
+
+
+def end_and_kind(table: Any, name: str, n: int) -> tuple[Any, bool]:
+    return getattr(table, name)(n), isinstance(table, (pd.DataFrame, pd.Series))
+
+
+def is_in_place(name: str, kwargs: dict[str, Any]) -> bool:
+    return kwargs.get("inplace") is True or name in ("insert", "update")
+
+
 def refuse_in_place(name: str, kwargs: dict[str, Any]) -> None:
-    if kwargs.get("inplace") is True or name in ("insert", "update"):
+    if is_in_place(name, kwargs):
         raise TypeError(f"{name}() cannot change a delayed object in place: call compute() first")
 
 
