@@ -63,7 +63,8 @@ def test_calls_that_change_nothing_do_not_update_it(table):
             write(numbers(2), handle, "error")
         assert len(dd.read_delta(handle)) == len(dd.read_delta(handle, version=0)) == 1
     else:
-        assert len(dd.read_iceberg(handle)) == len(dd.read_iceberg(handle, snapshot_id=handle.current_snapshot().snapshot_id)) == 1
+        first = handle.current_snapshot().snapshot_id
+        assert len(dd.read_iceberg(handle)) == len(dd.read_iceberg(handle, snapshot_id=first)) == 1
     with pytest.raises(RuntimeError, match=STALE):
         write(numbers(3), handle, "overwrite")
     assert ids(table) == [0, 1]

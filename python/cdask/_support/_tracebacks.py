@@ -16,9 +16,10 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 SETTING = "full_tracebacks"
 PACKAGE = os.path.dirname(os.path.dirname(__file__)) + os.sep
 # The packages that cdask calls for its own work. An error that ends in them may well be cdask's.
-CALLED = """aiobotocore aiohttp botocore cloudpickle dask dateutil deltalake distributed fsspec gcsfs matplotlib narwhals numexpr numpy
-    pandas pyarrow pydantic pyiceberg pytz s3fs scipy sqlalchemy tables tblib tornado xarray zarr""".split()
-LIBRARY_FILE = re.compile(rf"-packages/({'|'.join(CALLED)})/|/lib(64)?/python3[.\dt]+/(?!\w+-packages/)|^<frozen |\.px[di]$|\.pyx$")
+CALLED = """aiobotocore aiohttp botocore cloudpickle dask dateutil deltalake distributed fsspec gcsfs matplotlib narwhals
+    numexpr numpy pandas pyarrow pydantic pyiceberg pytz s3fs scipy sqlalchemy tables tblib tornado xarray zarr""".split()
+LIBRARY_FILE = re.compile(rf"-packages/({'|'.join(CALLED)})/|\.(pyx|pxd|pxi)$"
+                          r"|/lib(64)?/python3[.\dt]+/(?!\w+-packages/)|^<frozen ")
 
 
 class Owner(enum.Enum):

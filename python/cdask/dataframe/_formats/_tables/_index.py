@@ -30,9 +30,9 @@ def without_copies(call: str, rows: Any, renamed: dict[str, Any], is_new: bool, 
             advise(f"{call}: the index level {name!r} is not stored under its name, which is taken, but as {stored!r}. To choose "
                    "a name, call rename_axis(); to drop the index, call reset_index(drop=True)")
         elif is_hidden:
-            advise(f"{call}: the index level {name!r} is not stored: it differs from the column of that name, and the table has no "
-                   "other column for it. To store both, rename one and add it to the table; to drop the index without this "
-                   "warning, call reset_index(drop=True)")
+            advise(f"{call}: the index level {name!r} is not stored: it differs from the column of that name, and the table has "
+                   "no other column for it. To store both, rename one and add it to the table; to drop the index without "
+                   "this warning, call reset_index(drop=True)")
             rows = rows.drop(columns=stored)
         else:
             raise ValueError(f"{call}: the name of the index level {name!r} is taken, and the table has no other column for it: "
