@@ -1,4 +1,5 @@
 """Pickles exceptions for other processes, with their causes and tracebacks."""
+import ast
 import io
 import pickle
 import re
@@ -9,6 +10,7 @@ from .._moved import keep_path
 from .._support._os_errors import os_error
 from ._pickling import Unpickler, pickled, summary, unpickled
 from .._support._redact import without_secrets
+from .._support._tracebacks import shorten, shortened
 
 # They are left out of tracebacks.
 RUNNERS = [__file__.replace("_serializing/_pickled_exceptions", name) for name in ("_tasks", "_services")]
@@ -95,7 +97,9 @@ def rebuilt(places):
     """Makes a traceback through `places`: (file, line, function), the outermost first. None if there are none."""
     trace = None
     for filename, line, name in reversed(places):
-        code = compile("\n" * ((line or 1) - 1) + "raise problem", filename, "exec").replace(co_name=name)
+        at = {"lineno": line or 1, "end_lineno": line or 1, "col_offset": -1, "end_col_offset": -1}  # so nothing is underlined
+        module = ast.Module([ast.Raise(ast.Name("problem", ast.Load(), **at), **at)], [])
+        code = compile(module, filename, "exec").replace(co_name=name)
         try:
             exec(code, {"problem": Exception, "__name__": name})
         except Exception as problem:
@@ -125,7 +129,8 @@ def received(raised):
             problem = _file_errors.missing(problem.args[0])
         elif type(problem) is OSError and len(problem.args) == 1:
             problem = os_error(str(problem))
-    return without_secrets(problem.with_traceback(received_traceback(raised)))
+    shorten(problem.with_traceback(received_traceback(raised)))
+    return without_secrets(problem)
 
 
 def readable(text):
@@ -149,7 +154,7 @@ def received_traceback(raised):
         found = [unpickled(raised["traceback"]) if raised.get("traceback") else None]
     except Exception:
         return None
-    return found.pop() if isinstance(found[0], types.TracebackType) else None  # no variable may keep it, as in rebuilt()
+    return shortened(found.pop()) if isinstance(found[0], types.TracebackType) else None  # no variable may keep it, as in rebuilt()
 
 
 keep_path(bare, linked, rebuilt)

@@ -9,14 +9,16 @@ from .._serializing import _pickling
 from .._binding._annotations import listed
 from .._binding._waiting import answered_within, seconds, waited
 from .._binding._warnings import advise
+from .._support._tracebacks import with_short_tracebacks
 from . import plugins, versions
 from .absent import ON_DASK
 from .answers import key_of, lines_of, pairs_of, raised_in
 from .futures_of import futures_of
 from .memory_manager import MemoryManager
+from .plugin_methods import PluginMethods
 
 
-class Administration:
+class Administration(PluginMethods):  # under which pickles of earlier releases name its methods
     """The methods of a client that manage its cluster."""
 
     # What the scheduler knows
@@ -402,6 +404,7 @@ class Administration:
                 return address
         raise ValueError(f"there is no worker {worker!r}")
 
+    @with_short_tracebacks
     def run(self, function, *args, workers=None, wait=True, nanny=False, on_error="raise", **kwargs):
         """Calls a function on all workers, outside of their tasks.
 

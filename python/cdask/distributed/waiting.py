@@ -8,6 +8,8 @@ from concurrent.futures import CancelledError
 from typing import Any
 
 from .._binding._waiting import seconds
+from .._support._replaceable import replaceable
+from .._support._tracebacks import with_short_tracebacks
 from .actors import ActorFuture
 from .cancelled import FuturesCancelledError
 from .completion import Tally, until
@@ -130,7 +132,7 @@ class as_completed:
         for future in futures:
             self.add(future)
 
-    @property
+    @replaceable
     def queue(self) -> types.SimpleNamespace:
         """The futures that are done and have not been returned yet.
 
@@ -196,6 +198,7 @@ class as_completed:
     def __iter__(self):
         return self
 
+    @with_short_tracebacks
     def __next__(self) -> Any:
         if self.is_empty():
             raise StopIteration
