@@ -17,7 +17,8 @@ typedef struct dk_repartition_options {
     /* The new divisions, a series of npartitions + 1 index values. The first and the last must
      * equal those of the frame. Borrowed. */
     const dk_table *divisions;
-    const char *freq;           /* divisions at multiples of a length of time: "2d" */
+    /* Divisions at multiples of a length of time, such as "2d", in the time zone of the index. */
+    const char *freq;
     const char *partition_size; /* maximum size of a partition: "100MB", "64MiB" */
     bool force;                 /* `divisions` may begin before and end after those of the frame */
     /* For the computation that finds the sizes; its `error` is not used. */

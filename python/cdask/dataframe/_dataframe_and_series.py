@@ -1951,7 +1951,8 @@ class Rows(RowsBase, Foreign, Operators):
         partition_size : int or str, optional
             The target maximum size of a partition, such as "100MB" or "64MiB". Measuring the sizes computes all partitions once.
         freq : str or offset, optional
-            For a timestamp index, puts the divisions at multiples of this frequency.
+            For a timestamp index, puts the divisions at multiples of this frequency, in the index's time zone. As in Dask,
+            weeks and months begin at the first division's time of day, and "ME", "QE" and "YE" cut at the start of a period.
         force : bool
             Whether `divisions` may extend beyond the current first and last division.
         **options

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import ctypes
-import datetime
 import operator
 import re
 from collections.abc import Iterator, Sequence
@@ -50,25 +49,42 @@ class Partitions:
         return (self[i] for i in range(len(self)))
 
 
-def is_fixed(freq: Any) -> bool:
-    """Whether it is always the same length of time, such as hours and days, as opposed to months."""
-    return isinstance(freq, str) and re.fullmatch(FIXED, freq) is not None or isinstance(freq, datetime.timedelta)
-
-
-def text_of(freq: Any) -> bytes:
-    return (f"{pd.Timedelta(freq).value}ns" if isinstance(freq, datetime.timedelta) else str(freq)).encode()
-
-
-def calendar_divisions(divisions: Sequence[Any], freq: Any) -> list[Any]:
-    """The days between the first and the last division on which `freq` falls, and these two. The last one is there twice if a
-    partition of its own begins with it."""
-    first, last = divisions[0], divisions[-1]
+def offset_of(freq: Any) -> Any:
+    """As in Dask, a string for the end of a period, such as "ME", stands for its start.   Errors: ValueError."""
     try:
         offset = pd.tseries.frequencies.to_offset(freq)
     except ValueError:  # which says it twice
         raise ValueError(f"repartition: Invalid frequency: {freq}, write for example 6h, 1D, W or MS") from None
-    inner = pd.date_range(first, last, freq=offset, normalize=True)
-    return [first, *(one for one in inner if first < one <= last), last]
+    if offset.n <= 0:
+        raise ValueError(f"repartition: the frequency {freq!r} is not a duration")
+    start = getattr(pd.offsets, re.sub("End$", "Begin", type(offset).__name__), type(offset))
+    if not isinstance(freq, str) or start is type(offset):
+        return offset
+    prefix, anchor = start._prefix, "".join(freq.partition("-")[1:])
+    return pd.tseries.frequencies.to_offset(f"{offset.n}{prefix}{anchor}")
+
+
+def length_of(freq: Any) -> str | None:
+    """A number of days, hours or the like, as the library reads it. None: it is a frequency of the calendar, such as months."""
+    if isinstance(freq, str) and re.fullmatch(FIXED, freq):
+        return freq
+    offset = offset_of(freq)
+    if isinstance(offset, pd.offsets.Day):
+        return f"{offset.n}D"
+    return f"{offset.nanos}ns" if isinstance(offset, pd.offsets.Tick) else None
+
+
+def calendar_divisions(divisions: Sequence[Any], offset: Any) -> list[Any]:
+    """The first and the last division, and the times between them on which the offset falls. As in Dask, weeks and months begin
+    at the first one's time of day. The last one is there twice if a partition of its own begins with it."""
+    first, last = divisions[0], divisions[-1]
+    if length_of(offset):
+        inner = pd.date_range(first.ceil(offset), last, freq=offset)
+    else:
+        inner = pd.date_range(first.tz_localize(None), last.tz_localize(None), freq=offset)
+        inner = inner.tz_localize(first.tz, ambiguous=np.ones(len(inner), bool), nonexistent="shift_forward")
+        inner = inner.unique().sort_values()
+    return [first, *inner[(first < inner) & (inner <= last)], last]
 
 
 def repartition(rows: Any, divisions: Any, npartitions: Any, partition_size: int | str | None, freq: Any, force: bool,
@@ -86,14 +102,16 @@ def repartition(rows: Any, divisions: Any, npartitions: Any, partition_size: int
         return rows._like(_abi.dk_repartition(rows._frame, operator.index(npartitions)))
     if divisions is not None and not rows.known_divisions:
         raise ValueError("Cannot repartition on divisions with unknown divisions: set_index() makes them known")
-    if freq is not None and not is_fixed(freq) and rows.known_divisions and rows.index.dtype.kind == "M":
-        divisions, freq = calendar_divisions(rows.divisions, freq), None
+    length = None if freq is None else length_of(freq)
+    is_wide = _abi.dk_type_narrow(kind := _abi.dk_frame_index_dtype(rows._frame)) != kind  # beyond the range of nanoseconds
+    if freq is not None and (length is None or is_wide) and rows.known_divisions and rows.index.dtype.kind == "M":
+        divisions, freq = calendar_divisions(rows.divisions, offset_of(freq)), None
     if divisions is not None and rows.known_divisions and tuple(divisions) == rows.divisions:
         return rows.copy()  # type: ignore[attr-defined, no-any-return]
     table = None if divisions is None else _arrow.table(plain_labels(divisions, rows._index_type))
     chosen = _compute.Options(**options)
     filled = _abi.dk_repartition_options(divisions=table, force=force, compute=ctypes.pointer(chosen.filled),
-                                         freq=None if freq is None else text_of(freq),
+                                         freq=None if freq is None else str(length or freq).encode(),
                                          partition_size=None if partition_size is None else str(partition_size).encode())
     filled.owned = table and NativeValue(_abi.dk_value_table(table))
     return rows._like(_compute.build(chosen, _abi.dk_repartition_by, rows._frame, ctypes.byref(filled)))

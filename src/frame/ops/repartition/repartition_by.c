@@ -1,10 +1,12 @@
 /* dk_repartition_by(): what is asked for becomes divisions, a number or a size. */
 #include <inttypes.h>
+#include <string.h>
 
 #include <cdask/partitions.h>
 
 #include "base/quantity.h"
 #include "column/kernels/temporal/datetime.h"
+#include "column/kernels/temporal/zone.h"
 #include "column/table.h"
 #include "frame/expr/build.h"
 #include "frame/ops/shuffle/facts.h"
@@ -82,31 +84,90 @@ static dk_frame use_divisions(dk_frame frame, const dk_table *before,
 
 /* ---- a length of time ---- */
 
-/* Multiples of `unit_ns` since 1970 between the first and the last division, and these two. If the
- * last one is such a multiple, it is there twice: a partition of its own begins with it. */
-static dk_status divide_time(const dk_table *before, int64_t unit_ns, dk_table **out, dk_error *err)
+/* Where the index is cut: `count` times, `step_ns` apart. */
+struct cuts {
+    int64_t start;
+    int64_t step_ns;
+    uint64_t count;
+    const struct zone *clock; /* on which they are counted; NULL: UTC */
+};
+
+/* Timestamps may lie at the ends of their range. */
+static int64_t wrapping_add(int64_t a, int64_t b)
+{
+    return (int64_t)((uint64_t)a + (uint64_t)b);
+}
+
+static int64_t up_to_multiple(int64_t time, int64_t step_ns)
+{
+    int64_t into = time % step_ns;
+    return wrapping_add(time, into > 0 ? step_ns - into : -into);
+}
+
+/* As in Dask, the cuts begin at the next multiple of the step on the zone's clocks, or at `first`
+ * if they show that time twice or never. Days then follow the clocks, and hours do not. */
+static void start_in_zone(const struct zone *zone, int64_t first, bool are_days, struct cuts *cuts)
+{
+    int64_t shown = wrapping_add(first, zone_offset_at(zone, first));
+    int64_t local = up_to_multiple(shown, cuts->step_ns);
+    const struct view view = {.type = DK_TIMESTAMP, .nrows = 1, .data = &local};
+    dk_error err;
+    if (zone_to_utc(zone, &view, &cuts->start, &err) != DK_OK) {
+        cuts->start = first;
+        local = shown;
+    }
+    if (are_days) {
+        cuts->clock = zone;
+        cuts->start = local;
+    }
+}
+
+/* The cuts between the first and the last division, and these two. If the last one is a cut, it is
+ * there twice: a partition of its own begins with it. `out` has room for all. Returns how many. */
+static int64_t list_divisions(const struct cuts *cuts, int64_t first, int64_t last, int64_t *out)
+{
+    int64_t count = 0, at = cuts->start;
+    out[count++] = first;
+    for (uint64_t i = 0; i < cuts->count; i++, at = wrapping_add(at, cuts->step_ns)) {
+        int64_t utc = cuts->clock ? zone_first_utc(cuts->clock, at) : at;
+        if (utc > out[count - 1] && utc <= last)
+            out[count++] = utc;
+    }
+    out[count++] = last;
+    return count;
+}
+
+static dk_status divide_time(const dk_table *before, dk_type type, int64_t step_ns, bool are_days,
+                             dk_table **out, dk_error *err)
 {
     const int64_t *divisions = before->columns[0]->view.data;
     int64_t first = divisions[0], last = divisions[before->nrows - 1];
-    int64_t into = ((first % unit_ns) + unit_ns) % unit_ns, at = first + (unit_ns - into);
-    int64_t inner = at <= last && at > first ? (last - at) / unit_ns + 1 : 0;
-    if (inner >= NPARTITIONS_MAX)
+    struct cuts cuts = {.start = up_to_multiple(first, step_ns), .step_ns = step_ns};
+    struct zone zone;
+    if (type_zone(type)) {
+        DK_TRY(zone_read(&zone, type_zone(type), err));
+        start_in_zone(&zone, first, are_days, &cuts);
+    }
+    int64_t end = cuts.clock ? wrapping_add(last, zone_offset_at(&zone, last)) : last;
+    if (cuts.start <= end)
+        cuts.count = ((uint64_t)end - (uint64_t)cuts.start) / (uint64_t)step_ns + 1;
+    if (cuts.count > NPARTITIONS_MAX)
         return error_set(err, DK_EINVAL,
-                         "repartition: the frequency gives %" PRId64
+                         "repartition: the frequency gives %" PRIu64
                          " partitions, which are too many",
-                         inner + 1);
+                         cuts.count);
     struct vec vec;
     struct column *column = NULL;
     const char *name = before->names[0];
     vec_init(&vec, before->memory, before->columns[0]->view.type);
-    dk_status status = vec_reset(&vec, inner + 2);
-    for (int64_t i = 0; status == DK_OK && i < inner + 2; i++)
-        ((int64_t *)vec.data)[i] = i == 0 ? first : i > inner ? last : at + (i - 1) * unit_ns;
+    dk_status status = vec_reset(&vec, (int64_t)cuts.count + 2);
+    int64_t count = status == DK_OK ? list_divisions(&cuts, first, last, vec.data) : 0;
+    vec.nrows = count;
     if (status == DK_OK)
         status = vec_freeze(&vec, &column);
     vec_deinit(&vec);
     if (status == DK_OK)
-        status = table_new(before->memory, inner + 2, 1, &name, &column, NULL, NULL, true, out);
+        status = table_new(before->memory, count, 1, &name, &column, NULL, NULL, true, out);
     column_unref(column);
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
@@ -118,7 +179,11 @@ static dk_frame use_frequency(dk_frame frame, const dk_table *before, const char
     dk_table *after = NULL;
     if (freq_parse(freq, &unit_ns, &err) == DK_OK && unit_ns <= 0)
         error_set(&err, DK_EINVAL, "repartition: the frequency '%s' is not a duration", freq);
-    if (err.status || divide_time(before, unit_ns, &after, &err) != DK_OK)
+    if (err.status)
+        return frame_error(frame.dk, &err);
+    bool are_days = strchr("Dd", freq[strlen(freq) - 1]) && unit_ns % NS_PER_DAY == 0;
+    if (divide_time(before, frame.expression->rows->index_type, unit_ns, are_days, &after, &err) !=
+        DK_OK)
         return frame_error(frame.dk, &err);
     dk_frame moved = repartition_between(frame, before, after);
     dk_table_unref(after);
