@@ -30,7 +30,15 @@ typedef struct dk_set_index_options {
     /* For the computation that finds the least and greatest index value of each partition; its
      * `error` is not used. */
     const dk_compute_options *compute;
-    uint64_t reserved[16];
+    /* Another run may give other index values, as a function that samples rows does. Their
+     * statistics are not cached, and the rows are shuffled even if the partitions are in order now.
+     */
+    bool keys_may_change;
+    /* Nothing is computed now, so `is_sorted` and `divisions` are not checked against the rows.
+     * Without `divisions`, each computation chooses the bounds of the partitions: the divisions are
+     * not known, and the last partitions may be empty. */
+    bool is_lazy;
+    uint64_t reserved[15];
 } dk_set_index_options;
 
 /* Sorts the rows of `frame` by the series `labels`, which becomes the index. Equal index values

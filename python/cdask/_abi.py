@@ -1293,7 +1293,8 @@ functions(
 
 class dk_set_index_options(Structure):
     _fields_ = [("keep_column", c_bool), ("is_sorted", c_bool), ("no_sort", c_bool), ("npartitions", c_int32),
-                ("divisions", table_p), ("compute", compute_options_p), ("reserved", c_uint64 * 16)]
+                ("divisions", table_p), ("compute", compute_options_p), ("keys_may_change", c_bool), ("is_lazy", c_bool),
+                ("reserved", c_uint64 * 15)]
 
 
 class dk_sort_options(Structure):

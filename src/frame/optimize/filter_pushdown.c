@@ -193,11 +193,11 @@ static bool push_into_join(struct dag *dag, struct dag_node *node, const struct 
     return went_left || went_right;
 }
 
-/* set_index() has found its divisions when it was built. */
+/* Most often set_index() has found its divisions when it was built. */
 static bool commutes_with_filters(const struct dag_node *node)
 {
     const struct regroup *regroup = node->rows->regroup;
-    if (regroup->operator== & repartition_into_operator)
+    if (regroup->operator== & repartition_into_operator || samples_bounds(node->rows))
         return !(node->required & REQUIRES_PARTITIONS);
     return regroup->operator== & distinct_operator || sets_index(regroup);
 }

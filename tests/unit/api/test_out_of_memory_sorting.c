@@ -21,6 +21,14 @@ static dk_status mixed(dk_context *dk, struct trial *trial)
     return compute_rows(dk_size(dk_reset_index(moved, true)), 1);
 }
 
+static dk_status mixed_lazily(dk_context *dk, struct trial *trial)
+{
+    const dk_set_index_options lazy = {.is_lazy = true};
+    dk_frame df = dk_select(days_read(dk, &trial->days), DK_NAMES("high"));
+    dk_frame moved = dk_set_index(df, dk_neg(dk_col(df, "high")), &lazy);
+    return compute_rows(dk_size(dk_reset_index(moved, true)), 1);
+}
+
 static dk_status shuffled(dk_context *dk, struct trial *trial)
 {
     dk_frame df = dk_select(days_read(dk, &trial->days), DK_NAMES("high"));
@@ -78,10 +86,18 @@ static dk_status least(dk_context *dk, struct trial *trial)
 }
 
 static const struct scenario scenarios[] = {
-    {"labels", labels},         {"mixed", mixed},       {"shuffled", shuffled},
-    {"sorted", sorted},         {"distinct", distinct}, {"distinct pairs", distinct_pairs},
-    {"duplicated", duplicated}, {"counted", counted},   {"most frequent", most_frequent},
-    {"greatest", greatest},     {"least", least},
+    {"labels", labels},
+    {"mixed", mixed},
+    {"mixed lazily", mixed_lazily},
+    {"shuffled", shuffled},
+    {"sorted", sorted},
+    {"distinct", distinct},
+    {"distinct pairs", distinct_pairs},
+    {"duplicated", duplicated},
+    {"counted", counted},
+    {"most frequent", most_frequent},
+    {"greatest", greatest},
+    {"least", least},
 };
 
 int main(void)

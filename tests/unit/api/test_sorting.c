@@ -39,6 +39,38 @@ static void test_files_in_order_stay(void **state)
     days_remove(&days);
 }
 
+/* Keys that may change are shuffled and learnt anew. A lazy call does not learn them at all. */
+static void test_keys_that_may_change(void **state)
+{
+    (void)state;
+    struct days days;
+    days_make(&days, 4);
+    dk_context *dk = dk_open(NULL);
+    const dk_set_index_options changing = {.keys_may_change = true}, lazy = {.is_lazy = true};
+    dk_frame df = days_read(dk, &days);
+    dk_table *wanted = compute(dk_set_index_column(df, "timestamp", NULL), "sync");
+    for (int i = 0; i < 2; i++) {
+        dk_frame made = dk_set_index_column(df, "timestamp", i ? &lazy : &changing);
+        dk_table *divisions = NULL, *rows = compute(made, "threads");
+        char *plan = NULL;
+        assert_int_equal(dk_frame_divisions(made, &divisions, NULL), DK_OK);
+        assert_int_equal(divisions == NULL, i);
+        assert_int_equal(dk_explain(&made, 1, &plan, NULL), DK_OK);
+        assert_non_null(strstr(plan, "set_index: shuffle by range"));
+        assert_int_equal(dk_table_nrows(rows), 32);
+        for (int row = 0; row < 32; row++)
+            assert_int_equal(dk_table_int(rows, -1, row), dk_table_int(wanted, -1, row));
+        dk_text_free(plan);
+        dk_table_unref(rows);
+        dk_table_unref(divisions);
+    }
+    days_remove(&days);
+    assert_null(dk_frame_error(dk_set_index_column(df, "low", &lazy)));
+    assert_non_null(dk_frame_error(dk_set_index_column(df, "timestamp", &changing)));
+    dk_table_unref(wanted);
+    dk_close(dk);
+}
+
 /* What was learnt of the labels is kept: the files may be gone when they are wanted again. */
 static void test_labels_are_learnt_once(void **state)
 {
@@ -208,6 +240,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_files_in_order_stay),
+        cmocka_unit_test(test_keys_that_may_change),
         cmocka_unit_test(test_labels_are_learnt_once),
         cmocka_unit_test(test_sorting_renumbers),
         cmocka_unit_test(test_tasks_check_their_arguments),

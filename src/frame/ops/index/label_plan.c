@@ -11,6 +11,7 @@ struct planner {
     struct key_facts *facts;
     int32_t count;
     const char *name;
+    dk_type type; /* of the stored labels */
     const dk_set_index_options *options;
     struct label_plan *plan;
     dk_error *err;
@@ -143,7 +144,7 @@ static dk_status check_ascending(const struct planner *planner, const dk_table *
 
 static dk_status check_divisions(const struct planner *planner, const dk_table *divisions)
 {
-    dk_type type = planner->facts[0].marks->columns[0]->view.type;
+    dk_type type = planner->type;
     dk_type given = divisions->ncolumns ? divisions->columns[0]->view.type : DK_TYPE_COUNT;
     if (given != type && !times_are_alike(given, type))
         return error_set(planner->err, DK_ETYPE,
@@ -172,7 +173,7 @@ static dk_status plan_given(struct planner *planner, dk_table *divisions)
     /* Times may come in another unit than the labels have. */
     struct column *column = column_slice(divisions->columns[0], 0, divisions->nrows);
     if (column)
-        column->view.type = planner->facts[0].marks->columns[0]->view.type;
+        column->view.type = planner->type;
     dk_status status = column ? table_new(planner->memory, divisions->nrows, 1, &planner->name,
                                           &column, NULL, NULL, true, &planner->plan->divisions)
                               : DK_ENOMEM;
@@ -249,8 +250,15 @@ static dk_status plan(struct planner *planner, int32_t nsources, bool has_pieces
     const dk_set_index_options *options = planner->options;
     if (options->is_sorted)
         DK_TRY(check_sorted(planner));
-    if (planner->count && options->divisions)
+    bool may_have_others = options->keys_may_change || options->is_lazy;
+    if (options->divisions && (planner->count || may_have_others))
         return plan_given(planner, options->divisions);
+    if (may_have_others && !has_any_label(planner)) {
+        int32_t wanted = options->npartitions ? options->npartitions : nsources;
+        planner->plan->mode = LABEL_EXCHANGE;
+        planner->plan->npartitions = options->is_lazy ? wanted : planner->count ? nsources : 1;
+        return DK_OK;
+    }
     if (!planner->count) { /* the first partition has as many rows as all */
         planner->plan->mode = LABEL_IN_PLACE;
         planner->plan->npartitions = 1;
@@ -264,7 +272,7 @@ static dk_status plan(struct planner *planner, int32_t nsources, bool has_pieces
     int32_t npartitions = options->npartitions ? options->npartitions : planner->count;
     if (!can_stay(planner, npartitions))
         return plan_exchange(planner, npartitions);
-    planner->plan->mode = has_pieces ? LABEL_EXCHANGE : LABEL_IN_PLACE;
+    planner->plan->mode = has_pieces || may_have_others ? LABEL_EXCHANGE : LABEL_IN_PLACE;
     return plan_in_place(planner);
 }
 
@@ -278,14 +286,18 @@ static dk_status estimate_rows(const struct planner *planner)
     return DK_OK;
 }
 
-dk_status label_plan(const struct frame_facts *facts, int32_t nsources, const char *name,
+dk_status label_plan(const struct frame_facts *facts, dk_frame labels,
                      const dk_set_index_options *options, struct label_plan *out, dk_error *err)
 {
+    const struct dk_expression *series = labels.expression;
     struct planner planner = {.memory = facts->memory,
-                              .name = name ? name : "",
+                              .name = series->names[0] ? series->names[0] : "",
+                              .type = type_plain(series->columns[0]->type),
                               .options = options,
                               .plan = out,
                               .err = err};
+    if (!facts->count)
+        return plan(&planner, series->rows->npartitions, false);
     size_t nbytes = (size_t)facts->count * sizeof(*planner.facts);
     planner.facts = memory_alloc(facts->memory, nbytes);
     if (!planner.facts)
@@ -299,8 +311,10 @@ dk_status label_plan(const struct frame_facts *facts, int32_t nsources, const ch
     }
     dk_status status = key_facts_unite(facts->memory, planner.facts, planner.count, err);
     if (status == DK_OK) {
-        status = plan(&planner, nsources, facts->are_of_pieces);
-        if (status == DK_OK && out->divisions)
+        if (planner.count)
+            planner.type = planner.facts[0].marks->columns[0]->view.type;
+        status = plan(&planner, series->rows->npartitions, facts->are_of_pieces);
+        if (status == DK_OK && out->divisions && planner.count)
             status = estimate_rows(&planner);
         key_facts_drop(planner.facts, planner.count);
     }

@@ -58,6 +58,12 @@ static dk_status emit_set_index(struct regroup_job *job)
         DK_TRY(piece_bounds_add(job, job->regroup->table, numbers + 1, &bounds));
         return exchange_emit(job, 0, order.text, SORTED_KEY, dk_value_task(bounds), job->out);
     }
+    if (samples_bounds(job->rows)) {
+        dk_task_id bounds = {0};
+        dk_value nparts = dk_value_int(job->rows->npartitions);
+        DK_TRY(exchange_choose(job, order.text, nparts, true, &bounds));
+        return exchange_emit(job, 0, order.text, SORTED_KEY, dk_value_task(bounds), job->out);
+    }
     if (numbers[0] == LABEL_EXCHANGE) {
         dk_value bounds = dk_value_null();
         DK_TRY(inner_divisions(job, &bounds));
@@ -103,10 +109,16 @@ bool only_sets_index(const struct regroup *regroup)
     return regroup->operator== & set_index_operator && regroup->numbers[0] == LABEL_ONLY;
 }
 
+bool samples_bounds(const struct rowset *rows)
+{
+    return sets_index(rows->regroup) && rows->regroup->numbers[0] == LABEL_EXCHANGE && !rows->table;
+}
+
 const int64_t *set_index_estimates(const struct rowset *rows)
 {
     const struct regroup *regroup = rows->regroup;
-    if (!regroup || regroup->operator!= & set_index_operator || !rows->table)
+    if (!regroup || regroup->operator!= & set_index_operator || !rows->table ||
+                    regroup->nnumbers == 1)
         return NULL;
     bool sorts_all =
         regroup->numbers[0] == LABEL_EXCHANGE ||
@@ -182,11 +194,12 @@ static dk_status make_plan(dk_frame labels, const dk_set_index_options *options,
         plan->npartitions = labels.expression->rows->npartitions;
         return DK_OK;
     }
-    struct frame_facts facts;
-    dk_status status = facts_learn(labels, options->compute, &facts, err);
+    struct frame_facts facts = {.memory = labels.dk->memory, .value = dk_value_null()};
+    dk_status status = DK_OK;
+    if (!options->is_lazy)
+        status = facts_learn(labels, options->keys_may_change, options->compute, &facts, err);
     if (status == DK_OK)
-        status = label_plan(&facts, labels.expression->rows->npartitions,
-                            labels.expression->names[0], options, plan, err);
+        status = label_plan(&facts, labels, options, plan, err);
     facts_deinit(&facts);
     return status;
 }

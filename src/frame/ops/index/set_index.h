@@ -17,8 +17,11 @@ enum label_mode {
 /* Whether the operator is a set_index(), and one that moves no row. */
 bool sets_index(const struct regroup *regroup);
 bool only_sets_index(const struct regroup *regroup);
+/* Whether the operator of `rows` is a set_index() without divisions, whose partitions end where a
+ * sample of its input says. */
+bool samples_bounds(const struct rowset *rows);
 /* About how many rows each partition has, if `rows` are those of a set_index() that does not depend
- * on the partitions of its input; else NULL. */
+ * on the partitions of its input and has seen their keys; else NULL. */
 const int64_t *set_index_estimates(const struct rowset *rows);
 
 #endif

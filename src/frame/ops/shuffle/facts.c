@@ -134,14 +134,16 @@ static dk_status read_facts(struct frame_facts *facts, dk_error *err)
     return DK_OK;
 }
 
-dk_status facts_learn(dk_frame key, const dk_compute_options *options, struct frame_facts *out,
-                      dk_error *err)
+dk_status facts_learn(dk_frame key, bool may_change, const dk_compute_options *options,
+                      struct frame_facts *out, dk_error *err)
 {
     struct expressions *expressions = key.dk->expressions;
     struct token token =
         token_mix(key.expression->rows->node.token, key.expression->columns[0]->node.token);
     *out = (struct frame_facts){.memory = key.dk->memory, .value = dk_value_null()};
-    if (!find_known(expressions, token, &out->value)) {
+    if (may_change) {
+        DK_TRY(compute_facts(key, options, &out->value, err));
+    } else if (!find_known(expressions, token, &out->value)) {
         DK_TRY(compute_facts(key, options, &out->value, err));
         keep_known(expressions, token, out->value);
     }

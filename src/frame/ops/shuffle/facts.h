@@ -16,11 +16,11 @@ struct frame_facts {
     bool are_of_pieces; /* the partitions are too large to be made whole */
 };
 
-/* Learns those of the series `key`. The context keeps them, so asking again costs nothing. To be
- * followed by facts_deinit() also when it fails.
+/* Learns those of the series `key`. Unless its values `may_change`, the context keeps them, so
+ * asking again costs nothing. To be followed by facts_deinit() also when it fails.
  * Blocks: until they are computed.   Errors: as dk_compute(). */
-dk_status facts_learn(dk_frame key, const dk_compute_options *options, struct frame_facts *out,
-                      dk_error *err) DK_NODISCARD;
+dk_status facts_learn(dk_frame key, bool may_change, const dk_compute_options *options,
+                      struct frame_facts *out, dk_error *err) DK_NODISCARD;
 void facts_deinit(struct frame_facts *facts);
 
 #endif
