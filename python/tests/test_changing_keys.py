@@ -1,4 +1,4 @@
-"""set_index() computes its keys twice. No row is lost if the second run gives others."""
+"""A look at the divisions of set_index() computes its keys. No row is lost if a later run gives others."""
 from collections.abc import Callable
 from typing import Any
 
@@ -16,6 +16,7 @@ def indexed(before: pd.Series, after: pd.Series) -> Any:
     keys = [before]
     rows = dd.from_pandas(ROWS, npartitions=4)
     rows = rows.map_partitions(lambda part: part.assign(key=keys[0]), meta=ROWS.assign(key=before)[:0]).set_index("key")
+    assert rows.known_divisions
     keys[0] = after
     return rows
 
@@ -49,9 +50,18 @@ def test_missing_keys_are_not_after_the_divisions() -> None:
     assert len(indexed(keys, keys).loc[100:].compute()) == 0
 
 
-def test_partitions_that_are_no_longer_in_order_are_an_error() -> None:
+def test_partitions_that_are_no_longer_in_order_are_shuffled() -> None:
+    after = 100 - ROWS.i.rename("key")
+    pd.testing.assert_frame_equal(indexed(ROWS.i, after).compute(), ROWS.set_index(after).sort_index())
+
+
+def test_rewritten_files_that_are_no_longer_in_order_are_an_error(tmp_path: Any) -> None:
+    for number, keys in enumerate([[1, 2], [3, 4]]):
+        pd.DataFrame({"key": keys, "i": 0}).to_csv(tmp_path / f"{number}.csv", index=False)
+    rows = dd.read_csv(tmp_path / "*.csv").set_index("key")
+    pd.DataFrame({"key": [1, 9], "i": 0}).to_csv(tmp_path / "0.csv", index=False)
     with pytest.raises(ValueError, match="keys have changed.*persist"):
-        indexed(ROWS.i, ROWS.i + 100).compute()
+        rows.compute()
 
 
 def with_current_divisions(before: pd.Series, after: pd.Series) -> Any:

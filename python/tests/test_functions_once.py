@@ -400,8 +400,6 @@ def test_rows_that_are_read_early_cost_no_second_call(scheduler, tmp_path):
     notes = [noting(tmp_path / name) for name in "abc"]
     with using(scheduler):
         indexed = of_groups(notes[0]).set_index("id")
-        assert noted(tmp_path / "a") == IDS
-        (tmp_path / "a").unlink()  # set_index() is a computation of its own, as in Dask
         assert indexed.compute().index.tolist() == IDS
         df = dd.from_pandas(DATA, 4)
         df["n"] = df.apply(lambda row: None if notes[1](row).id < 1120 else 0.5, axis=1, meta=object)

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import _abi, _context, config
+from .._binding._warnings import advise
 from .._serializing import _pickling
 from . import _kept_results
 
@@ -63,6 +64,9 @@ class Journal:
         self.is_early = False  # it has computed partitions only to learn a type
         self.confirmed: set[Any] = set()  # the keys of the guesses that it has checked, since its plan does not
         self.retyped: weakref.WeakSet[Any] = weakref.WeakSet()  # the steps that have got their types from its early rows
+        # The steps whose divisions it has found, and whether that was for a computation.
+        self.divided: weakref.WeakKeyDictionary[Any, bool] = weakref.WeakKeyDictionary()
+        self.loss_warning: str | None = None  # for the next run, unless it finds all results
         self.scheduler: Any = None  # of the computation, for the deferred calls that read rows before it
         self.reuses, self.is_reachable = False, True
 
@@ -104,10 +108,13 @@ class Journal:
     def publish(self) -> None:
         """Lets the next run claim the results."""
         places: dict[_kept_results.Key, list[_kept_results.Place]] = {}
-        for worker, (found, _) in self.listings(False):
+        for worker, (found, is_complete) in self.listings(False):
+            if self.loss_warning and not is_complete:
+                warning, self.loss_warning = self.loss_warning, None
+                advise(warning)
             for key, place in found:
                 places.setdefault(key, []).append(place._replace(worker=worker))
-        names = [one.name for one in (self, *self.earlier)]
+        names, self.loss_warning = [one.name for one in (self, *self.earlier)], None
         _kept_results.learn(names, places)
         for client in self.clients:
             on_workers(client, _kept_results.learn, names, places)

@@ -9,6 +9,7 @@ from .. import _abi
 from .._support import _upcalls
 from . import _commits
 from ._guessing import Guess
+from ._open_divisions import is_unknown
 from ._origins import origin_of
 from ._reliance import frames_of
 from ._replay import recorded
@@ -46,7 +47,7 @@ def settled(things: Any, purpose: Purpose = Purpose.EXPORT) -> Any:
 
 def is_open(step: Step) -> bool:
     """Whether a computation would look at its rows, or replay it, before it begins."""
-    return bool(step.is_deferred or step.is_stale or step.has_value or step.read_by or step.needs_first_types
+    return bool(step.is_deferred or step.is_stale or step.has_value or step.read_by or step.needs_first_types or is_unknown(step)
                 or any(has_changed() for has_changed in step.watched)
                 or any(one.origin and one.origin.is_stale for one in step.inputs)
                 or not all(guess.is_used for guess in step.guesses.values()))

@@ -21,6 +21,7 @@ from typing import Any
 from .._binding._lifetime import TooDeepError
 from .._binding._warnings import advise
 from .._support import _upcalls
+from . import _open_divisions
 from ._guessing import Guess, Misfit, Probe, decide, falls_back, guess_of
 from ._journal import Journal
 from ._origins import (
@@ -51,6 +52,7 @@ from ._settling import (
     end_look,
     may_repeat_effects,
     prepare,
+    prepare_divisions,
     reads_early,
     require_real_types,
     scheduler_of_replay,
@@ -88,7 +90,7 @@ __all__ = ["HELPERS", "HOLDERS", "PLAIN", "Guess", "Misfit", "Probe", "Step", "a
            "is_recording", "is_replaying", "journal", "may_repeat_effects", "needs_record", "new_guess", "new_site",
            "note", "notes_behind", "observers", "origin_of", "outside_calls", "pin_arguments", "prepare", "reads_early",
            "recorded", "require_real_types", "resumed", "scheduler_of_replay", "snapshot", "state_of", "steps_up_to",
-           "traced_copy", "weak_guesses", "with_real_types"]
+           "traced_copy", "weak_guesses", "with_divisions", "with_real_types"]
 
 RESTARTS_UNPROBED = 2  # a probe reads all rows, while most restarts come after a few
 
@@ -144,6 +146,18 @@ def probe_guesses(last: Step, kwargs: dict[str, Any]) -> None:
         decide(probes, kwargs)
 
 
+def has_found_divisions() -> bool:
+    return bool(_running.journal and _running.journal.divided)
+
+
+def fixes_divisions(step: Step, made: Any, is_lazy: bool) -> bool:
+    """Whether the result of a call has to agree with the divisions of later computations: it is made of the partitions, and no
+    replay can correct it, or each replay would compute."""
+    if is_lazy and type(made) is not list:
+        return has_found_divisions() and not (step.recorder and step.recorder.futures_of)
+    return made is not None and step.reads_divisions and not _running.has_computed
+
+
 def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[str, Any], step: Step | None,
               seen: set[Any]) -> Any:
     """Makes a call until no guess is wrong. `step` is that of an attempt that has failed."""
@@ -152,9 +166,15 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
     unsettled: Sequence[Step] = ()
     unconfirmed: Sequence[Guess] = ()
     has_settled, scheduler, npartitions = False, None, None
+    find: Callable[[], None] | None = None
+    needs_divisions = False
     while True:
         earlier, call, is_built, _running.misfit = step, function, False, None
         try:
+            if find and step:
+                _running.call, step.is_settled = step, True
+                find()
+                find = None
             if unconfirmed and step:
                 _running.call, step.is_settled = step, True
                 confirm(step, unconfirmed, scheduler, npartitions)
@@ -163,6 +183,10 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 _running.call, step.is_settled = step, True
                 settle(unsettled, scheduler)
                 unsettled, has_settled = (), has_settled or set(unsettled).issuperset(steps_before(step))
+            if needs_divisions and step:
+                _running.call = step
+                prepare_divisions()
+                needs_divisions = False
             if Guess.corrections:
                 receiver = args[0] if args else None
                 args, kwargs = changed((args, kwargs), refreshed, -1)
@@ -179,6 +203,8 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
                 warn_of_early_rows()
             made = call(*args, **kwargs)
             is_lazy = len(outputs_in(made)) == (len(made) or 1 if type(made) in (list, tuple) else 1)
+            if fixes_divisions(step, made, is_lazy):
+                prepare_divisions()
             if made is not None and not (recorder.has_outputs and step.is_repeatable and is_lazy):
                 require_real_types()  # no replay can correct a value
                 if earlier and len(journal().runs) == nruns and not _running.has_computed:
@@ -186,19 +212,23 @@ def attempted(function: Callable, recorder: Recorder, args: tuple, kwargs: dict[
             return step.finish(made)
         except Unprepared as need:
             unsettled, unconfirmed, scheduler, npartitions = need.steps, need.guesses, need.scheduler, need.npartitions
+            find = need.find
         except Exception as problem:
             step, misfit = step or Step(recorder, args, kwargs), misfit_behind(problem) or misfit_before(problem)
-            has_run = _running.has_computed and (is_built or step.is_provisional)
+            has_run = _running.has_computed and (is_built or step.is_provisional) or not is_built and has_found_divisions()
             if misfit:
                 misfit.is_final |= is_built and not step.is_repeatable
                 if not corrects(misfit, step, seen):
                     raise
-                has_settled, unconfirmed = False, ()
+                has_settled, unconfirmed, find = False, (), None
                 misfit.__traceback__ = None  # its cycle with this frame would keep a cluster's results until a collection
-            elif unconfirmed or isinstance(problem, TooDeepError):
+            elif unconfirmed or find or isinstance(problem, TooDeepError):
                 raise
             elif is_built and step.is_provisional:  # the call may accept the real types
                 end_deferrals(step)
+            elif not (unsettled or has_run or needs_divisions) and isinstance(problem, ValueError) and (
+                    _open_divisions.next_due(step, False)):
+                needs_divisions = True  # the call, or the replay of one before it, may accept known ones
             elif not (unsettled or has_settled or has_run) and weak_guesses(step):
                 weak = {guess.key for guess in weak_guesses(step)[-1:] if guess.correction is None}
                 # The call may accept other types. Once rows were read, only their types tell whether a column is missing.
@@ -269,6 +299,16 @@ def with_real_types(thing: Any) -> Any:
         return thing
     with outside_calls():
         return recorded(lambda one: one, has_outputs=False)(thing)
+
+
+def with_divisions(thing: Any) -> Any:
+    """For a look at the divisions or the number of partitions. It changes in place."""
+    if is_recording():
+        _running.call.reads_divisions = True
+    elif (origin := origin_of(thing)) and any(step.divisions for step in steps_up_to(origin.step, skips_persisted=True)):
+        with outside_calls():
+            recorded(lambda one: prepare_divisions(), has_outputs=False)(thing)
+    return thing
 
 
 @_upcalls.notice_use.provide

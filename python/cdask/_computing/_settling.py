@@ -2,10 +2,12 @@
 from __future__ import annotations
 
 import enum
+import functools
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from .._binding._warnings import advise
+from . import _open_divisions
 from ._guessing import Guess, Misfit, Probe, decide
 from ._origins import commits, has_effects, origin_of
 from ._steps import (
@@ -40,11 +42,12 @@ class Use(NamedTuple):
 
 class Unprepared(BaseException):
     """The running call has to start again, with inputs that are up to date. No `except Exception` may hide that. Before, the
-    first results of `steps` are to be computed on `scheduler`, and the checks of `guesses` for `npartitions`."""
+    first results of `steps` are to be computed on `scheduler`, and the checks of `guesses` for `npartitions`. find()
+    finds divisions."""
 
     def __init__(self, scheduler: Any, steps: Sequence[Step] = (), guesses: Sequence[Guess] = (),
-                 npartitions: int | None = None) -> None:
-        self.scheduler, self.steps, self.guesses, self.npartitions = scheduler, steps, guesses, npartitions
+                 npartitions: int | None = None, find: Callable[[], None] | None = None) -> None:
+        self.scheduler, self.steps, self.guesses, self.npartitions, self.find = scheduler, steps, guesses, npartitions, find
 
 
 def notice_changes(last: Step, computes: bool) -> bool:
@@ -62,6 +65,7 @@ def notice_changes(last: Step, computes: bool) -> bool:
 def keep_expressions(last: Step) -> None:
     """For a lazy write that is about to run. Built anew, an append would not know its receipt, and would add its rows again."""
     journal().retyped.clear()
+    _open_divisions.fix_found()
     for step in steps_before(last):
         step.has_value, step.read_by = False, None
 
@@ -199,16 +203,38 @@ def prepare(settles: bool = False, scheduler: Any = None, use: Use | None = None
     if not is_recording() or _running.is_replaying or step.is_settled:
         return
     writes = any(commits(one.thing) for one in step.inputs)
-    if notice_changes(step, writes or use is None or use.purpose is Purpose.COMPUTE):
+    computes = use is None or use.purpose is Purpose.COMPUTE
+    if notice_changes(step, writes or computes):
         journal().scheduler = scheduler
         raise Unprepared(scheduler)
+    if use is None or use.purpose is not Purpose.SHOW:
+        prepare_divisions(scheduler, computes)
     require_real_types(scheduler)
     if writes:
         keep_expressions(step)
+    prepare_guesses(step, settles, scheduler, use)
+
+
+def prepare_divisions(scheduler: Any = None, computes: bool = False) -> None:
+    """Finds the open divisions behind the running call for its computation, or else fixes them."""
+    if step := _open_divisions.next_due(_running.call, computes):
+        refresh(step)
+        if step.is_provisional:
+            end_deferrals(step)
+            journal().scheduler = scheduler
+            raise Unprepared(scheduler)
+        prepare_guesses(step, False, scheduler, step.divisions.use)
+        raise Unprepared(scheduler, find=functools.partial(_open_divisions.find, step, scheduler, computes))
+    if not computes:
+        _open_divisions.fix_found()
+
+
+def prepare_guesses(step: Step, settles: bool, scheduler: Any, use: Use | None) -> None:
+    """For a computation of the running call, or of a step before it."""
     if probes := probes_before_calls(step):
-        step.is_settled = True
+        _running.call.is_settled = True
         decide(probes, {"scheduler": scheduler})
-        step.is_settled = False
+        _running.call.is_settled = False
         for guess in probes:
             guess.probe = None
         raise Unprepared(scheduler)

@@ -69,6 +69,7 @@ class Recorder(NamedTuple):
     ignores_types: bool | Callable[[tuple, dict[str, Any]], bool] = False
     takes_part: bool = False  # of the partitions, so that a probe of all would cost too much
     limits_rows: bool = False  # of a function's input, so that the results of whole partitions do not serve it
+    finds_divisions: bool = False  # from keys, which may wait for a computation (_open_divisions.py)
     prepare: Callable[[tuple, dict[str, Any]], tuple[tuple, dict[str, Any]]] | None = None  # of arguments, before the record
     futures_of: Callable[[Any], list[Any]] | None = None  # of its results, which need no record once these have finished
 
@@ -103,6 +104,8 @@ class Step:
         self.needs_first_types = False  # its result goes to calls that a restart cannot repeat
         self.shows_index = False  # it makes columns of the index
         self.has_value = False  # its expression has values that a function has made, such as categories
+        self.divisions: Any = None  # its OpenDivisions
+        self.reads_divisions = False  # or the number of partitions
         self.reads_early = False  # it computes a function's results to learn a type
         self.read_by: str | None = None  # the journal of the call whose rows it was built from, if these serve no other
         self.takes_part = recorder.takes_part or bool(args) and type(args[0]) in HOLDERS

@@ -1400,7 +1400,8 @@ class DataFrame(FrameBase, Rows):
         """Makes a column the index, and sorts the rows by it. Rows with a missing index value come last.
 
         The index values are computed now, to find the divisions. If the partitions are already in order and do not overlap, no
-        rows are shuffled.
+        rows are shuffled. Values that your own function makes wait for the computation, or for a look at `divisions`, and so do
+        the checks of `sorted` and `divisions`.
 
         Follows :meth:`dask.dataframe.DataFrame.set_index`.
 

@@ -46,6 +46,9 @@ UNRECORDED = frozenset("""assign at compute divisions dtype iat iloc iterrows it
 # These show types, and are not recorded, may return None, or decide which attributes their result has.
 SHOWING_TYPES = frozenset("""describe dtype explain info select_dtypes tz _meta _meta_nonempty _repr_html_ __narwhals_lazyframe__
     __repr__""".split())
+# These fix open divisions, unless one of PRINTING asks for them.
+SHOWING_DIVISIONS = "divisions", "npartitions"
+PRINTING = "__repr__", "_repr_html_"
 # These show only the labels of a dataframe's columns.
 SHOWING_LABELS = "columns", "__contains__", "__iter__"
 # See Recorder.ignores_types. A method that is missing here is right too, but may run a function whose column is not used.
@@ -74,6 +77,10 @@ def record_calls(module: dict[str, Any]) -> None:
                 setattr(owner, name, recorded_lookup(member))
             elif name == "__dir__":
                 setattr(owner, name, of_object(member, _replay.snapshot))  # which has no record, so that nothing is computed
+            if name in SHOWING_DIVISIONS and type(member) is property:
+                setattr(owner, name, of_object(member, _replay.with_divisions))
+            if name in PRINTING:
+                setattr(owner, name, of_object(member, _replay.snapshot))
             if name in SHOWING_TYPES:
                 setattr(owner, name, of_object(vars(owner)[name], _replay.with_real_types))
     showing_labels["columns"] = showing_labels["columns"].setter(frame.columns.fset)
@@ -266,7 +273,7 @@ def recorded_method(name: str, method: Callable | None = None) -> Callable:
     again.__name__ = name
     made = _replay.recorded(method or again, again, ignores_types=ignores_types(name),
                             takes_part=name in ("get_partition", "head", "tail"), limits_rows=name == "head",
-                            prepare=PREPARATIONS.get(name))
+                            finds_divisions=name == "set_index", prepare=PREPARATIONS.get(name))
     return with_variables(made) if name in ("eval", "query") else made
 
 

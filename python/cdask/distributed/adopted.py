@@ -1,6 +1,7 @@
 """Collections in pickles. Persisted ones are rebuilt from their futures by other clients of the same cluster; others take their
 values along."""
 import contextlib
+import functools
 import itertools
 import operator
 import pkgutil
@@ -9,6 +10,7 @@ import types
 from typing import Any
 
 from .. import _abi, _compute
+from .._computing import _replay
 from .._conversion import _arrow, _values
 from .._support._clients import is_dask_client
 from .._binding._lifetime import as_persisted
@@ -99,6 +101,7 @@ def scheduler_while_pickling():
     return "threads" if is_dask_client(_compute.client_of(_compute.chosen_scheduler())) else None
 
 
+@functools.partial(_replay.recorded, has_outputs=False)
 def values_of(lazy, scheduler):
     """The partitions of a collection, which are computed together, as Arrow's batches."""
     parts = list(lazy.partitions) if hasattr(lazy, "partitions") else [lazy]

@@ -10,7 +10,7 @@ import pyarrow as pa
 
 from ... import _abi, _compute, _context
 from ..._binding._warnings import Told, advise
-from ..._computing import _replay
+from ..._computing import _open_divisions, _replay
 from ..._computing._plans import settled
 from ..._computing._settling import Purpose
 from ..._computing._steps import EARLY
@@ -32,9 +32,10 @@ class Stream:
         self.rows, self.options = _replay.snapshot(rows), _compute.Options()
         self.options.is_streamed = True
         self.options.follow_inputs([rows._frame])
-        if _replay.is_recording() and (journal := _replay.journal()).is_early and _abi.dk_frame_depth(
+        if _replay.is_recording() and ((journal := _replay.journal()).is_early or journal.divided) and _abi.dk_frame_depth(
                 rows._frame, _abi.DK_STEP_ANY_MAP) and journal.runs:
-            self.journal, self.has_unread_results = journal, True
+            self.journal, self.has_unread_results = journal, journal.is_early
+            _open_divisions.fix_found()  # a reader may ask for several streams, and read only the schema of the first
             self.options.ticket = journal.next_run(self.options.cluster, False, False, frozenset())._replace(limit=0)
         self.options.fail(_abi.dk_to_arrow_stream(rows._frame, ctypes.byref(self.options.filled), ctypes.byref(self.native)))
         schema = _abi.ArrowSchema()

@@ -11,6 +11,8 @@ import pandas as pd
 
 from ... import _abi, _compute
 from ..._binding._ignored import warn_of_unused, without_ignored
+from ..._computing import _open_divisions
+from ..._computing._plans import use_of
 from ..._conversion import _arrow, _carried, _labels
 from ..._conversion._native_value import NativeValue
 from ..._conversion._pandas_schema import plain_labels
@@ -43,16 +45,20 @@ def set_index(rows: Any, *, other: Any, drop: bool, sorted: bool, npartitions: i
     if has_objects(labels) and sort and not sorted and divisions is None:
         return indexed_by_objects(rows, labels, drop and labels is not others[0], npartitions)
     table = None if divisions is None else _arrow.table(division_series(divisions, labels.dtype))
-    chosen = _compute.Options(**options)
+    computes = bool(sort or sorted or table)
+    may_change = computes and _open_divisions.may_change(labels._frame)
+    is_lazy = may_change and not verify_integrity and _open_divisions.defers_keys(use_of([labels._frame]), divisions is not None)
+    chosen = _compute.Options(**({} if may_change and _open_divisions.is_for_computation() else options))
     filled = _abi.dk_set_index_options(keep_column=not drop, is_sorted=bool(sorted), no_sort=not sort, divisions=table,
                                        npartitions=0 if isinstance(npartitions, str) else operator.index(npartitions or 0),
-                                       compute=ctypes.pointer(chosen.filled))
+                                       compute=ctypes.pointer(chosen.filled), keys_may_change=may_change, is_lazy=is_lazy)
     filled.owned = table and NativeValue(_abi.dk_value_table(table))
     build, key = ((_abi.dk_set_index, labels._frame) if labels is others[0] else
                   (_abi.dk_set_index_column, _labels.encoded(labels.name)))
     arguments = rows._frame, key, ctypes.byref(filled)
-    computes = sort or sorted or table
-    return rows._like(_compute.build(chosen, build, *arguments, reads=labels._frame) if computes else build(*arguments))
+    if is_lazy or not computes:
+        return rows._like(build(*arguments))
+    return rows._like(_compute.build(chosen, build, *arguments, reads=labels._frame))
 
 
 def labels_of(rows: Any, other: Any) -> Any:
