@@ -248,7 +248,9 @@ def test_each_computation_has_its_own_divisions():
 
 @pytest.mark.parametrize("looks", [False, True])
 def test_samples(looks):
-    for sampled in (lazy().map_partitions(lambda part: part.sample(frac=0.5), meta=META), lazy().sample(frac=0.5, replace=True)):
+    for sampled in (lazy().map_partitions(lambda part: part.sample(frac=0.5), meta=META), lazy().sample(frac=0.5, replace=True),
+                    lazy().map_partitions(pd.DataFrame.sample, frac=0.5, meta=META),
+                    lazy().map_partitions(pd.DataFrame.sample, frac=0.5)):
         for _ in range(5):
             df = sampled.set_index("id")
             assert not looks or df.known_divisions
@@ -312,3 +314,12 @@ def test_other_keys_call_no_function(tmp_path):
     df = SOURCES["apply"](noting(tmp_path / "calls")).set_index("id")
     assert df.divisions == (1000, 1020, 1040, 1059) and len(df.loc[:1005].compute()) == 6
     assert noted(tmp_path / "calls") == IDS[:20]
+
+
+def test_a_task_looks_at_the_divisions_of_captured_rows(tmp_path):
+    with using("cluster") as client:
+        looks = {"divisions": lambda df: df.divisions, "rows": lambda df: len(df.repartition(divisions=[0, 5, 59]))}
+        for name, look in looks.items():
+            df = SOURCES["map_partitions"](noting(tmp_path / name)).set_index("key")
+            assert client.submit(lambda look=look, rows=lambda df=df: df: look(rows())).result() == look(lazy().set_index("key"))
+            assert noted(tmp_path / name) == IDS

@@ -86,6 +86,12 @@ def test_causes_are_shown_in_the_same_way(df, scheduler, name):
     assert "return 100 / (int(value) - 7)" in shown and shown.count(PACKAGE) <= WRAPPERS
 
 
+def test_other_calls_that_compute(df, tmp_path):
+    shares = LAZIES["map"](df, SHARE)
+    for call, *args in [(shares.tail, 1), (len, shares.dropna()), (shares.to_csv, tmp_path), (shares.persist,)]:
+        check(raised(ZeroDivisionError, call, *args).__traceback__)
+
+
 def test_futures_and_graphs(client):
     future = client.submit(SHARE, 7)
     check(future.traceback())

@@ -20,7 +20,7 @@ from typing import Any
 
 from .._binding._lifetime import TooDeepError
 from .._binding._warnings import advise
-from .._support import _upcalls
+from .._support import _tracebacks, _upcalls
 from . import _open_divisions
 from ._guessing import Guess, Misfit, Probe, decide, falls_back, guess_of
 from ._journal import Journal
@@ -280,6 +280,9 @@ def recorded(function: Callable, again: Callable | None = None, **options: Any) 
                 if _running.call is call or not _running.call.is_repeatable or not corrects(problem, _running.call, seen):
                     raise
             return attempted(function, recorder, args, kwargs, _running.call, seen)
+        except Exception as problem:
+            _tracebacks.shorten(problem)
+            raise
         finally:
             _running.call = _running.journal = _running.misfit = None
             if (left := _running.observers) is not None:

@@ -17,6 +17,7 @@ from .._binding._kept_futures import kept_futures
 from .._binding._lifetime import as_persisted
 from .._calls import current_batch
 from .._computing import _kept_results, _replay
+from .._computing._open_divisions import OpenDivisions, is_unknown
 from .._computing._plans import is_decided
 from .._computing._portable import PackedPlan, plan_of, plan_of_partitions
 from .._computing._steps import outside_replay, running_step
@@ -41,6 +42,7 @@ class Recipe:
     may_relabel: bool  # and perhaps labels
     persisted: bytes | None = None  # the pickle of its futures, which need a task's client
     plan: PackedPlan | None = None  # without either, the task asks the sender
+    has_open_divisions: bool = False  # which only a computation finds
 
     def computed(self) -> Any:
         """The lazy object, with nothing left to compute."""
@@ -116,8 +118,9 @@ def recipe_of(lazy: Any, address: senders.Address) -> Recipe:
     if not isinstance(lazy, Delayed):
         schema, npartitions = Schema(lazy), _abi.dk_frame_npartitions(lazy._frame)
         schema.description["index_is_positional"] = _abi.dk_frame_index_is_positional(lazy._frame)
-    steps = _replay.steps_up_to(origin.step) if origin else ()
+    steps = list(_replay.steps_up_to(origin.step)) if origin else []
     recipe = Recipe(address, schema, npartitions, bool(origin and origin.is_provisional), any(step.may_relabel for step in steps))
+    recipe.has_open_divisions = any(map(is_unknown, steps))
     if is_persisted(lazy):
         recipe.persisted = bytes(pickled(lazy))
     else:
@@ -161,10 +164,13 @@ def built(recipe: Recipe, original: senders.Original | None) -> Any:
     if _replay.is_replaying():
         with _replay.outside_calls(), outside_replay(), _kept_results.holding(None):  # its plan may have further recipes
             made = pickled_for(None, recipe.computed)
+        if step := running_step():
+            step.divisions = None
     else:
         made = recipe.without_rows()
         if step := running_step():
             step.watched.append(lambda: True)
+            step.divisions = OpenDivisions(are_given=False) if recipe.has_open_divisions else None
             step.is_deferred, step.may_relabel, step.ignores_types = recipe.is_provisional, recipe.may_relabel, True
     if handle := _replay.handle_of(made):
         handle.recipe = recipe

@@ -48,6 +48,7 @@ LOOKED_AT_MAX = 8  # partitions that are computed in search of a value
 def is_users(function: Any) -> bool:
     """Whether `function` may have side effects. Those of this package and of pandas may be called with made-up rows."""
     own = str(getattr(function, "__module__", "")).partition(".")[0] in ("cdask", "pandas")
+    own &= function is not pd.DataFrame.sample  # it draws random numbers
     return bool(vars(function).get("runs_user_code", not own)) if hasattr(function, "__dict__") else not own
 
 
