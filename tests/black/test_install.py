@@ -29,9 +29,18 @@ def prefix(tmp_path: pathlib.Path) -> Iterator[pathlib.Path]:
 
 
 def test_prefix_that_is_not_searched(tmp_path: pathlib.Path, prefix: pathlib.Path) -> None:
+    check_installation(tmp_path, prefix)
+
+
+def test_prefix_that_is_given_when_installing(tmp_path: pathlib.Path) -> None:
+    check_installation(tmp_path, tmp_path / "late", "--prefix", "late")
+    assert f"prefix={tmp_path / 'late'}\n" in next((tmp_path / "late").rglob("cdask.pc")).read_text()
+
+
+def check_installation(tmp_path: pathlib.Path, prefix: pathlib.Path, *options: str) -> None:
     """The command that is printed at the end is copied as it is; the program finds its library by itself."""
     plain = {name: value for name, value in os.environ.items() if name not in ("DESTDIR", "LD_LIBRARY_PATH")}
-    done = subprocess.run(["cmake", "--install", BUILD], check=True, timeout=300, env=plain, text=True,
+    done = subprocess.run(["cmake", "--install", BUILD, *options], check=True, timeout=300, env=plain, text=True, cwd=tmp_path,
                           capture_output=True)
     assert f"cdask is in {prefix}." in done.stderr
     command = done.stderr.splitlines()[-1].strip()
