@@ -12,11 +12,14 @@ import ast
 import copy
 import os
 import threading
+import warnings
 
 from ._support._forked import guarded
 
 _lock = guarded(threading.Lock())
 _missing = object()
+_SETTINGS = """array.kernels full_tracebacks memory_budget num_workers optimizer.disabled_rules optimizer.translate_functions
+    scheduler scheduler_address spill_folder temporary_directory untested_dask""".split()
 
 
 def collect_env(env=None):
@@ -137,6 +140,8 @@ class set:
     def __init__(self, arg=None, **kwargs):
         changes = dict(arg or {})
         changes.update((name.replace("__", "."), value) for name, value in kwargs.items())
+        for key in changes:
+            _warn_if_misspelt(key)
         self.before = []
         with _lock:
             for key, value in changes.items():
@@ -153,6 +158,14 @@ class set:
                     _remove(config, key)
                 else:
                     _assign(config, key, value)
+
+
+def _warn_if_misspelt(key):
+    """Programs may store anything, so only a name that is nearly one of cdask's is doubtful."""
+    if (name := key.replace("-", "_")) not in _SETTINGS:
+        import difflib
+        for meant in difflib.get_close_matches(name.lower(), _SETTINGS, 1, 0.85):
+            warnings.warn(f"cdask has no setting {key!r}, so it has no effect: did you mean {meant!r}?", stacklevel=3)
 
 
 def _remove(tree, key):

@@ -114,3 +114,21 @@ def test_num_workers():
     assert sorted(cdask.compute(*tasks, num_workers=3)) == [0, 1, 2]
     ident = [cdask.delayed(threading.get_ident)() for _ in range(20)]
     assert len(set(cdask.compute(*ident, num_workers=1))) == 1
+
+
+@pytest.mark.parametrize(("key", "meant"), [("n_workers", "num_workers"), ("memory-buget", "memory_budget"),
+                                            ("optimiser.disabled_rules", "optimizer.disabled_rules"), ("Scheduler", "scheduler")])
+def test_a_misspelt_setting_warns(key, meant):
+    with pytest.warns(UserWarning, match=f"did you mean '{meant}'") as warned, cdask.config.set({key: 1}):
+        assert warned[0].filename == __file__
+
+
+@pytest.mark.filterwarnings("error")
+def test_settings_of_dask_and_of_programs_do_not_warn():
+    def names(tree, prefix=""):
+        for key, value in tree.items():
+            yield from names(value, f"{prefix}{key}.") if isinstance(value, dict) else [prefix + key]
+
+    keys = [*names(dask.config.config), "num-workers", "my.own_setting"]
+    with cdask.config.set({key: cdask.config.get(key, None) for key in keys}):
+        assert cdask.config.get("my.own_setting") is None

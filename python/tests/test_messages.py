@@ -13,6 +13,9 @@ import cdask.dataframe as dd
 MESSAGES: dict[str, Callable] = {
     r"df.mask\(condition, value\)": lambda df: df.__setitem__(slice(1), 0),
     "does not match length": lambda df: df[[True, False]].compute(),
+    r"write \(a > 1\) & \(b < 3\)": lambda df: df[df.x > 1 and df.x < 3],
+    "it is partition_on=": lambda df: df.to_parquet("unused", partition_cols=["x"]),
+    "it is write_index=": lambda df: df.to_parquet("unused", index=False),
     "axis=0 combines": lambda df: df.sub(df.x), "sort_index": lambda df: df.iloc[::-1],
     "compute or persist a part of it": lambda df: reduce(lambda lazy, _: lazy + 1, range(2100), df.x)}
 

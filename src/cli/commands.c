@@ -41,8 +41,10 @@ static void print_usage(FILE *out)
     for (size_t i = 0; i < NCOMMANDS; i++) {
         fprintf(out, "  %-10s %s\n", commands[i].name, commands[i].summary);
     }
-    fprintf(out, "\n`cdask COMMAND --help` lists the options of each. To begin: cdask demo-data && "
-                 "cdask demo\n");
+    fprintf(out,
+            "\n`cdask COMMAND --help` lists the options of each. To begin: cdask demo-data && "
+            "cdask demo\nTo run a Python program: python job.py, with `import cdask.dataframe as "
+            "dd`,\nor with Dask's own imports: python -m cdask.accelerate job.py\n");
 }
 
 /* --help or --version anywhere among the words, the first of them: as Dask's commands, which look

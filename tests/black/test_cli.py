@@ -46,6 +46,7 @@ def test_help(tmp_path):
     result = cdask("--help", cwd=tmp_path)
     assert result.returncode == SUCCESS and result.stderr == ""
     assert "demo-data" in result.stdout and result.stdout.startswith("Usage: cdask ")
+    assert "python -m cdask.accelerate job.py" in result.stdout
 
 
 def test_version(tmp_path):

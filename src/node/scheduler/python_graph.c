@@ -75,7 +75,8 @@ bool python_take_graph(struct peer *peer, const struct wire_value *message, dk_e
 {
     if (!peer->node->options.has_python) {
         error_prefix(err, "building this graph needs a Python helper, which this scheduler lacks; "
-                          "use `cdask scheduler` without --no-python");
+                          "those of `cdask cluster` and LocalCluster have none. Start `cdask "
+                          "scheduler`, without --no-python, and `cdask worker`");
         return false;
     }
     struct python *python = python_get(peer->node);

@@ -155,7 +155,7 @@ class Collection(_lifetime.Lazy):
 
     def __bool__(self):
         raise ValueError(f"The truth value of a {type(self).__name__} is ambiguous. "
-                         "Use a.any() or a.all().")
+                         "Use a.any() or a.all(). To combine conditions, write (a > 1) & (b < 3), with & | ~ for and, or, not.")
 
     def _names(self):
         """The labels of the columns. They are asked for again and again, and an expression never changes."""

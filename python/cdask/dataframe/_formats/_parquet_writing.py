@@ -36,6 +36,7 @@ from ._write_calls import files_like, local_path, tell_of_older
 
 # Parameters of pyarrow.parquet.write_table() that do not apply: it encodes a file in memory, whose footer the library reads.
 NOT_OF_WRITER = ("table", "where", "filesystem", "encryption_properties", "kwargs")
+PANDAS_NAMES = {"index": "write_index", "partition_cols": "partition_on"}
 COLUMN_INDEXES = "pandas.column_indexes"  # the library puts the value of this key into pandas' metadata
 KEY_TYPE = "cdask.key_type."  # with the position of a string key, it names the type that the library records
 KEY_TYPES = {"integer": "int64", "floating": "float64", "boolean": "bool"}
@@ -49,6 +50,8 @@ def writer_options(given: Mapping[str, Any]) -> dict[str, Any]:
     from pyarrow import parquet  # which takes a while
     known = sorted(set(inspect.signature(parquet.write_table).parameters).difference(NOT_OF_WRITER))
     for name in given:
+        if name in PANDAS_NAMES:
+            raise TypeError(f"to_parquet() got an unexpected keyword argument {name!r}: as in Dask, it is {PANDAS_NAMES[name]}=")
         if name not in known:
             raise TypeError(f"to_parquet() got an unexpected keyword argument {name!r}: the supported pyarrow options are "
                             f"{', '.join(known)}")
