@@ -1204,7 +1204,9 @@ typedef struct dk_set_index_options {
     int32_t npartitions;
     dk_table *divisions;
     const dk_compute_options *compute;
-    uint64_t reserved[16];
+    bool keys_may_change;
+    bool is_lazy;
+    uint64_t reserved[15];
 } dk_set_index_options;
 dk_frame dk_set_index(dk_frame frame, dk_frame labels, const dk_set_index_options *options);
 dk_frame dk_set_index_column(dk_frame frame, const char *name, const dk_set_index_options *options);
