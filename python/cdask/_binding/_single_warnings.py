@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import fcntl
+import functools
 import json
 import os
 import threading
@@ -9,12 +10,12 @@ from typing import NamedTuple
 
 from .._support import _forked
 from ._exceptions import open_anonymous_file
-from ._warnings import advise
+from ._warnings import Told, advise
 
 
 class SingleWarning(NamedTuple):
     key: str  # the same in all tasks and processes
-    text: str
+    text: str  # in the file of forked workers, an empty one refutes the key
 
 
 _seen: set[str] = set()
@@ -30,14 +31,31 @@ def is_first(key: str) -> bool:
     return is_new
 
 
+def sent_to_parent(warning: SingleWarning) -> bool:
+    """False: this is no forked worker."""
+    if (file := _files.get(os.getppid())) is None or not _forked.is_worker():
+        return False
+    with _lock:
+        fcntl.lockf(file, fcntl.LOCK_EX)
+        os.write(file, f"{json.dumps(warning)}\n".encode())
+        fcntl.lockf(file, fcntl.LOCK_UN)
+    return True
+
+
+def suspect(warning: SingleWarning) -> None:
+    """Shows it when the computation ends, unless a task has refuted it by then."""
+    if warning.key not in _seen:
+        Told.postpone(functools.partial(show, warning))
+
+
+def refute(key: str) -> None:
+    if is_first(f"refuted {key}"):
+        is_first(key)
+        sent_to_parent(SingleWarning(key, ""))
+
+
 def show(warning: SingleWarning) -> None:
-    if not is_first(warning.key):
-        return
-    if (file := _files.get(os.getppid())) is not None and _forked.is_worker():
-        with _lock:
-            fcntl.lockf(file, fcntl.LOCK_EX)
-            os.write(file, f"{json.dumps(warning)}\n".encode())
-            fcntl.lockf(file, fcntl.LOCK_UN)
+    if not is_first(warning.key) or sent_to_parent(warning):
         return
     try:
         advise(warning.text)
@@ -60,5 +78,5 @@ def show_those_of_forks() -> None:
         lines = os.pread(file, os.fstat(file).st_size, 0).splitlines()
         os.ftruncate(file, 0)
         fcntl.lockf(file, fcntl.LOCK_UN)
-    for line in lines:
-        show(SingleWarning(*json.loads(line)))
+    for warning in sorted((SingleWarning(*json.loads(line)) for line in lines), key=lambda one: bool(one.text)):
+        show(warning) if warning.text else refute(warning.key)

@@ -29,6 +29,7 @@ class Told:
 
     def __enter__(self) -> None:
         self.texts: list[str] = []
+        self.waiting: list[Callable[[], None]] = []
         self.outer = self.innermost()
         self._of_thread.told = self
         self._running.append(self)
@@ -41,6 +42,17 @@ class Told:
             from .._support._data_warning import DataWarning
         for text in self.texts:
             self.warn(_advice.in_python(text), DataWarning, stacklevel=_callers_level())
+        for give in self.waiting if problem is None else ():
+            give()
+
+    @classmethod
+    def postpone(cls, give: Callable[[], None]) -> None:
+        """Calls give() when the running call of this process has succeeded, or now if there is none."""
+        told = cls.innermost() or next(iter(cls._running), None)
+        if told and told.pid == os.getpid():
+            told.waiting.append(give)
+        else:
+            give()
 
     @classmethod
     def innermost(cls) -> "Told | None":

@@ -88,8 +88,8 @@ enum lineage_mark {
     LINEAGE_NONE,          /* its missing strings are None */
     LINEAGE_CAST,          /* a user has cast it */
     LINEAGE_PASSED,        /* a task function has made it of its input at the same position */
-    LINEAGE_EXPECTS_NULLS, /* persisted integers to which a step may have added nulls */
-    LINEAGE_REMOVED_NULLS  /* the same, and a later step may have removed them */
+    LINEAGE_EXPECTS_NULLS, /* integers to which a step may have added nulls */
+    LINEAGE_REMOVED_NULLS  /* persisted ones, of which a later step may have removed them */
 };
 
 struct rowset {

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include <cdask/partitions.h>
+
 #include "frame/expr/build.h"
 #include "frame/expr/nulls.h"
 #include "frame/expr/origins.h"
@@ -45,6 +47,8 @@ bool lineage_has_none(const struct col *column)
 /* Expressions share nodes, so an unlimited search could take exponential time. */
 #define VISITS_MAX    1024
 #define WITNESSES_MAX 8
+/* A witness may read this many rows that the computation would not need otherwise. */
+#define CHEAP_ROWS_MAX 1000000
 
 /* Which rows of an earlier column are computed for a partition of the one that is asked about. */
 enum reach { REACH_PAIRED, REACH_WHOLE, REACH_OTHER };
@@ -87,15 +91,36 @@ static void add_witness(struct search *search, struct witness witness)
         search->witnesses[search->nwitnesses++] = witness;
 }
 
-/* For a step at which nulls can arise. Most columns of files have none, so unless they are
- * expected, only a step that is meant to remove them is worth a witness. */
-static void add_origin(struct search *search, struct path path, bool are_expected)
+/* Whether all its rows may be computed only for a witness. No task function may get them. */
+static bool is_cheap(const struct col *column)
 {
-    add_witness(search, are_expected ? path.before_any : path.before_fill);
-    search->expects_nulls |= are_expected;
-    if (are_expected && path.before_any.column) {
+    return column && column->rows && column->rows->nrows <= CHEAP_ROWS_MAX &&
+           !column->node.depths[DK_STEP_MAP - 1];
+}
+
+static struct witness widened_if_cheap(struct witness witness)
+{
+    if (witness.reach == REACH_OTHER && is_cheap(witness.column))
+        witness.reach = REACH_WHOLE;
+    return witness;
+}
+
+/* How likely a step is to add nulls. */
+enum origin {
+    ORIGIN_RARE,     /* as a file: only a step that is meant to remove them is worth a witness */
+    ORIGIN_POSSIBLE, /* as a lookup: any step is, and without a witness there are none */
+    ORIGIN_EXPECTED  /* as a left join: without a witness they are taken for granted */
+};
+
+static void add_origin(struct search *search, struct path path, enum origin origin)
+{
+    struct witness witness =
+        origin == ORIGIN_RARE ? path.before_fill : widened_if_cheap(path.before_any);
+    add_witness(search, witness);
+    search->expects_nulls |= origin == ORIGIN_EXPECTED;
+    if (origin == ORIGIN_EXPECTED && witness.column) {
         search->removes_expected = true;
-        search->is_unwitnessed |= path.before_any.reach == REACH_OTHER;
+        search->is_unwitnessed |= witness.reach == REACH_OTHER;
     }
 }
 
@@ -135,12 +160,16 @@ static const struct col *argument_at(const struct col *result)
 static void search_source(struct search *search, const struct col *column, struct path path)
 {
     const struct source *source = column->rows ? column->rows->source : NULL;
-    /* These need no witness, which would keep filters from skipping row groups. */
     bool are_known = source && column->nulls >= NULLS_LIKELY &&
                      (source->type->file_statistics || source->type->has_sampled_nulls);
-    if (column->mark == LINEAGE_REMOVED_NULLS || (are_known && path.before_any.column))
-        path.before_any = (struct witness){column, REACH_OTHER};
-    add_origin(search, path, are_known || column->mark);
+    /* Large files get no witness, which would keep filters from skipping row groups. */
+    bool is_assumed = column->mark == LINEAGE_REMOVED_NULLS ||
+                      (are_known && path.before_any.column && !is_cheap(path.before_any.column));
+    if (is_assumed)
+        search->expects_nulls = search->removes_expected = search->is_unwitnessed = true;
+    else
+        add_origin(search, path,
+                   are_known || (source && column->mark) ? ORIGIN_EXPECTED : ORIGIN_RARE);
 }
 
 static void search_call(struct search *search, const struct col *call, struct path path)
@@ -149,7 +178,7 @@ static void search_call(struct search *search, const struct col *call, struct pa
     bool may_fill =
         function->takes_list || (function_is_choice(function) && function->id != FUNCTION_CLIP);
     bool adds_nulls = function->nulls == NULLS_WITHOUT_OTHER && call->ninputs < function->most;
-    bool inherits_nulls = false;
+    bool inherits_nulls = false, converts_nulls = false;
     int32_t end = function->nulls == NULLS_OF_FIRST ? 1 : call->ninputs;
     for (int32_t i = function->nulls == NULLS_OF_LAST ? end - 1 : 0; i < end; i++) {
         const struct col *input = call->inputs[i];
@@ -158,11 +187,14 @@ static void search_call(struct search *search, const struct col *call, struct pa
             continue;
         }
         inherits_nulls |= type_is_integer(type_plain(input->type)) && input->nulls >= call->nulls;
+        converts_nulls |= !type_is_integer(type_plain(input->type)) && input->nulls >= NULLS_LIKELY;
         search_column(search, input,
                       may_fill ? through_removal(path, input, function->fills) : path);
     }
-    if (adds_nulls || !inherits_nulls || function->takes_list)
-        add_origin(search, path, adds_nulls);
+    if (adds_nulls)
+        add_origin(search, path, ORIGIN_EXPECTED);
+    else if (!inherits_nulls || function->takes_list)
+        add_origin(search, path, converts_nulls ? ORIGIN_POSSIBLE : ORIGIN_RARE);
 }
 
 static enum reach reach_of_input(const struct rowset *rows, int32_t input, enum reach reach)
@@ -191,7 +223,7 @@ static void search_output(struct search *search, const struct col *column, struc
                        step->kind == OPERATOR_RESET_INDEX || step->listing != LISTS_NONE;
     bool adds_nulls = nulls_are_added(column);
     if (adds_nulls || !passes_values(regroup))
-        add_origin(search, path, adds_nulls);
+        add_origin(search, path, adds_nulls ? ORIGIN_EXPECTED : ORIGIN_RARE);
     for (int32_t i = 0; i < regroup->ninputs; i++) {
         const struct col *input = origin_in_input(regroup, column->number, i);
         struct path own = path;
@@ -204,13 +236,17 @@ static void search_column(struct search *search, const struct col *column, struc
 {
     if (!may_be_floats(column) || ++search->nvisits > VISITS_MAX)
         return;
+    if (column->mark == LINEAGE_EXPECTS_NULLS)
+        add_origin(search, path, ORIGIN_POSSIBLE);
     if (column->mark == LINEAGE_PASSED) {
-        add_origin(search, path, false);
+        add_origin(search, path, ORIGIN_RARE);
         search_column(search, argument_at(column),
                       through_removal(path, argument_at(column), true));
     } else if (column->kind == COL_SOURCE) {
         (column->rows && column->rows->regroup ? search_output : search_source)(search, column,
                                                                                 path);
+    } else if (column->kind == COL_LITERAL) {
+        add_origin(search, path, ORIGIN_EXPECTED);
     } else if (column->kind == COL_CALL) {
         search_call(search, column, path);
     } else if (column->kind == COL_TAKE) {
@@ -219,7 +255,7 @@ static void search_column(struct search *search, const struct col *column, struc
         search_column(search, column->a, through_removal(path, column->a, is_meant));
     } else if (column->kind == COL_AGGREGATE || column->kind == COL_ALIGNED) {
         if (column->kind == COL_ALIGNED)
-            add_origin(search, path, true);
+            add_origin(search, path, ORIGIN_EXPECTED);
         path.reach = REACH_WHOLE;
         search_column(search, column->a, through_removal(path, column->a, false));
     } else {
@@ -251,6 +287,9 @@ static bool needs_mark(const struct col *column, enum lineage_mark mark)
 {
     if (mark == LINEAGE_NONE)
         return column->type == DK_TEXT && !column->has_none;
+    if (mark == LINEAGE_EXPECTS_NULLS)
+        return !column->mark && column->type == DK_INT64 && column->rows &&
+               (column->kind != COL_SOURCE || column->rows->kind != ROWS_SOURCE);
     if (mark == LINEAGE_PASSED)
         return may_be_floats(column) && may_be_floats(argument_at(column));
     struct search search = search_from(column);
@@ -360,6 +399,8 @@ dk_frame lineage_call(const char *name, const dk_frame *inputs, size_t ninputs)
         return marked_frame(x, LINEAGE_NONE);
     if (has_rows && strcmp(name, "set_passed") == 0)
         return marked_frame(x, LINEAGE_PASSED);
+    if (has_rows && strcmp(name, "set_nulls") == 0)
+        return marked_frame(x, LINEAGE_EXPECTS_NULLS);
     if (has_rows && strcmp(name, "origin") == 0)
         return rows_before_functions(x);
     if (has_rows && strcmp(name, "set_cast") == 0)

@@ -11,6 +11,7 @@
  *   set_none(x)   `x`, whose missing strings are None. It may also be a literal.
  *   set_cast(x)   `x`, which a user has cast, so that pandas has the same types.
  *   set_passed(x) `x`, the results of a task function such as pandas' fillna().
+ *   set_nulls(x)  `x`, whose integers may have new nulls, as after a lookup.
  *   with_none(x)  The columns whose missing strings are None.
  *   origin(x)     The rows of which filters and task functions have made `x`, without columns.
  *
@@ -18,14 +19,14 @@
  *
  *   paired_witness(x, k)  isna() of the k-th witness that has the same partitions.
  *   whole_witness(x, k)   isna() of the k-th witness of which each partition needs all rows.
- *   unwitnessed(x)        `x`, if it has probably lost nulls and a witness would read more rows.
+ *   unwitnessed(x)        `x`, if it has probably lost nulls and a witness would cost too much.
  *
  * A frame without columns means that there is none. */
 #define LINEAGE_PREFIX "lineage."
 
 dk_frame lineage_call(const char *name, const dk_frame *inputs, size_t ninputs);
 
-/* `column` with LINEAGE_NONE, _CAST or _PASSED, if that applies to it.   NULL: out of memory. */
+/* `column` with the mark of a set_ call, if that applies to it.   NULL: out of memory. */
 const struct col *lineage_marked(dk_context *dk, const struct col *column,
                                  enum lineage_mark mark) DK_NODISCARD;
 

@@ -199,6 +199,8 @@ void nulls_derive(struct col *column)
     } else {
         inherit(column, column->a, column->kind == COL_SCALAR ? NULLS_LIKELY : NULLS_ALL);
     }
+    if (column->mark == LINEAGE_EXPECTS_NULLS)
+        raise_to(&column->nulls, NULLS_UNSEEN);
 }
 
 void nulls_of_source(struct col *column, const struct col *persisted)

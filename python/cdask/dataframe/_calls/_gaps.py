@@ -6,6 +6,7 @@ from typing import Any
 
 from ... import _abi
 from ..._conversion import _dtypes
+from ..._conversion._lineage import lineage
 from ..._conversion._retyping import cast
 from ..._conversion._type_info import info
 from .._expression._builders import assigned, column_of
@@ -93,8 +94,15 @@ def for_function(lazy: Any) -> Any:
     return with_gaps_as(lazy, NARROW, _abi.DK_INT64) if isinstance(lazy, RowsBase) else lazy
 
 
+def with_new_nulls(lazy: Any) -> Any:
+    """The result of a step that can add missing values, in which the library then looks for them."""
+    has_integers = isinstance(lazy, RowsBase) and _abi.DK_INT64 in lazy._kinds()
+    return lazy._like(lineage("set_nulls", lazy._frame)) if has_integers else lazy
+
+
 def with_new_gaps(lazy: Any) -> Any:
     """The result of a method of pandas that can add missing values. The library then knows that its narrow integers have gaps."""
+    lazy = with_new_nulls(lazy)
     names = [name for name, kind in zip(lazy._names(), lazy._kinds()) if kind in NARROW]
     if isinstance(lazy, FrameBase):
         return assigned(lazy, {name: with_new_gaps(column_of(lazy, name)) for name in names})

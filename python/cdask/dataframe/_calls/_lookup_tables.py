@@ -11,7 +11,7 @@ from .._support._exact_results import EXACT_IN_FLOAT
 from .._types._categories import as_values
 from ._from_memory import from_pandas
 from ._gaps import with_new_gaps
-from ._native import as_declared, made_of
+from ._native import made_of
 
 
 def looked_up(column: Any, keys: Any, values: Any) -> Any:
@@ -49,7 +49,8 @@ def are_compared_alike(dtype: Any, keys: pd.Series) -> bool:
 
 
 def mapped_by_table(column: Any, meta: Any, mapping: Any = None, /, na_action: Any = None, *others: Any, **options: Any) -> Any:
-    """column.map(mapping, na_action), whose result the Series `meta` may describe. None: pandas has to compute it."""
+    """column.map(mapping, na_action), whose result the Series `meta` may describe. It has the mapping's dtype.
+    None: pandas has to compute it."""
     table = None if others or options or na_action not in (None, "ignore") else table_of(mapping)
     if table is None or meta is not None and not isinstance(meta, pd.Series):
         return None
@@ -68,4 +69,4 @@ def mapped_by_table(column: Any, meta: Any, mapping: Any = None, /, na_action: A
         made = with_new_gaps(looked_up(column, keys, values))
     except TypeError:
         return None
-    return made if meta is None else None if is_rounded else as_declared(made, meta)
+    return None if is_rounded else made

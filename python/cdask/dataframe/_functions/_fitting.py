@@ -19,8 +19,6 @@ from ._converted_numbers import DeclaredNumbers
 class Fitted(Typed):
     """Runs a call and converts its result to the dtypes of `meta`."""
 
-    numbers: DeclaredNumbers | None = None  # for the pickles of earlier clients
-
     def __init__(self, call: _tasks.Call, meta: Any, widened: Collection[Any] = (), undeclared: Collection[Any] = (),
                  numbers: DeclaredNumbers | None = None) -> None:
         """`widened` is for Checked, which cannot tell from rows that are int64 already. The `undeclared` columns have
@@ -31,8 +29,8 @@ class Fitted(Typed):
 
     def converted(self, column: pd.Series, label: Any, wanted: Any) -> pd.Series:
         made = column if label in self.flagged and pd.api.types.infer_dtype(column) == "integer" else fitted(column, wanted)
-        if self.numbers:
-            self.numbers.check(label, column, made)
+        if self.numbers and made is not column:
+            self.numbers.check(label, column, made.dtype)
         return made
 
     def __call__(self, *parts: Any) -> Any:

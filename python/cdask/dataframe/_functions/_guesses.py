@@ -18,6 +18,7 @@ from ..._conversion import _carried, _labels
 from ..._support._pandas_versions import STR
 from .._support._exact_results import EXACT_IN_FLOAT
 from .._support._typed import nullable, type_with_na
+from ._converted_numbers import INDEX, DeclaredNumbers
 from ._fitting import as_rows, columns_of, fitted, is_convertible, numpy_dtype
 from ._untyped_results import sample_of
 
@@ -121,6 +122,12 @@ def would_round_objects(column: pd.Series, wanted: Any) -> bool:
         pd.api.types.is_integer(value) and abs(int(value)) > EXACT_IN_FLOAT for value in column)
 
 
+def has_integers_as_floats(column: pd.Series, wanted: Any) -> bool:
+    """Whether integers among objects would become floats."""
+    return column.dtype == OBJECT and (wanted.kind == "f" or wanted.kind in "iu" and column.hasnans) and any(
+        map(pd.api.types.is_integer, column))
+
+
 def has_several_zones(column: pd.Series) -> bool:
     """Whether these are timestamps that only objects can hold. Having no zone counts as one."""
     is_timestamps = column.dtype == OBJECT and pd.api.types.infer_dtype(column) == "datetime"
@@ -132,6 +139,8 @@ def are_other_times(column: pd.Series, wanted: Any) -> bool:
     if has_several_zones(column):
         return True
     column = column.infer_objects()
+    if isinstance(wanted, pd.DatetimeTZDtype) and pd.api.types.infer_dtype(column) == "date":
+        return True
     if not all(isinstance(of, pd.DatetimeTZDtype) or isinstance(of, np.dtype) and of != OBJECT for of in (column.dtype, wanted)):
         return False
     if str(getattr(column.dtype, "tz", None)) != str(getattr(wanted, "tz", None)):
@@ -142,8 +151,11 @@ def are_other_times(column: pd.Series, wanted: Any) -> bool:
 
 
 def are_no_times(column: pd.Series, like: pd.Series) -> bool:
-    """Whether wide times or periods are expected, whose conversion would take these numbers or strings for times."""
-    has_times = family_of_example(like) == "timestamp" or isinstance(like.dtype, pd.PeriodDtype)
+    """Whether wide times or periods are expected, whose conversion would take other values for them."""
+    if isinstance(like.dtype, pd.PeriodDtype):
+        return column.dtype != like.dtype and not all(
+            isinstance(value, pd.Period) and value.freq == like.dtype.freq for value in column.dropna())
+    has_times = family_of_example(like) == "timestamp"
     return has_times and bool(column.notna().any()) and family_of(column.dropna()) != family_of_example(like)
 
 
@@ -245,15 +257,17 @@ def as_argument(example: Any) -> str:
 class Checked:
     """Runs a call. Its result fits `meta`, or is a Misfit. `types` are those that tables do not have, as in Rows._mapped()."""
 
+    numbers: DeclaredNumbers | None = None  # for the pickles of earlier clients
+
     def __init__(self, call: _tasks.Call, guess: _replay.Guess, meta: Any, types: dict[Any, Any], checks_index: bool,
-                 has_plain_index: bool, widened: Collection[Any] = ()) -> None:
+                 has_plain_index: bool, widened: Collection[Any] = (), numbers: DeclaredNumbers | None = None) -> None:
         """`widened`: the narrow dtypes for which the function gets int64. Its results get them back if their values fit."""
         has_gaps = OBJECT in dtypes_of(meta) and len(meta) > 2  # its first objects may be missing
         self.call, self.key, self.meta = call, guess.key, (sample_of(meta) if has_gaps else meta.iloc[:2]).copy()
         self.known = (guess.correction or Correction(None))._replace(example=None)
         self.objects = {label for label, of in types.items() if _carried.is_objects(of)}
         self.unchecked = {label for label, of in types.items() if _carried.is_carried(of)}
-        self.checks_index, self.has_plain_index = checks_index, has_plain_index
+        self.checks_index, self.has_plain_index, self.numbers = checks_index, has_plain_index, numbers
         self.widened = {*widened, *getattr(call.function, "widened", ())}
         self.is_users, self.undeclared = guess.warns, getattr(call.function, "undeclared", ())
 
@@ -314,8 +328,13 @@ class Checked:
                 misfits[i] = any_objects()
                 continue
             like = as_numbers(like) if like.dtype == OBJECT and family in ("bool", "number") else like
+            if label in self.undeclared and has_integers_as_floats(column, like.dtype):
+                misfits[i] = any_objects()
+                continue
             narrowed = fitted(column, like.dtype) if column.dtype == np.int64 and like.dtype in self.widened else column
             fitting = conformed(narrowed, like.dtype, family, label in self.known.real)
+            if fitting is not None and self.numbers and (column.dtype.kind != "f" or like.dtype.kind == "f"):
+                self.numbers.check(label, column, like.dtype)
             if fitting is None:
                 misfits[i] = column
             elif fitting is not column and made.ndim == 1:
@@ -348,7 +367,11 @@ class Checked:
         return made
 
     def with_index(self, made: Any) -> Any:
-        if not self.checks_index or self.fits_index(made.index):
+        if not self.checks_index:
+            return made
+        if self.fits_index(made.index):
+            if self.numbers and made.index.nlevels == 1 and made.index.dtype != self.meta.index.dtype:
+                self.numbers.check(INDEX, made.index.to_series(), self.meta.index.dtype)
             return made
         found, wanted = (", ".join(str(level.dtype) for level in _labels.level_values(one.index)) for one in (made, self.meta))
         cause = f"an index of {found} for a partition, and one of {wanted} was expected"

@@ -23,6 +23,7 @@ from .._calls._from_memory import from_pandas
 from .._calls._same_rows import is_beside
 from .._expression._kinds import RowsBase
 from .._support._typed import Typed
+from ._converted_numbers import DeclaredNumbers
 from ._fitting import fitted
 from ._guesses import corrected
 from ._meta import as_described, example_index, has_index
@@ -326,4 +327,7 @@ def map_with_overlap(rows: Any, *, func: Callable, before: Any, after: Any, args
     examples = [as_for_user(part, one) for one in lazies for part in (one._example(), *[one._example().iloc[:0]] * 2)]
     mapping.guess = _replay.new_guess(mapping.name, warns=True)
     meta = call(*examples) if (meta := corrected(mapping.guess)) is None else meta
-    return mapping.run_by(Typed(once(mapping.call, mapping.nslots), meta), meta)
+    typed = Typed(once(mapping.call, mapping.nslots), meta)
+    if mapping.guess and isinstance(meta, (pd.Series, pd.DataFrame)):
+        typed.numbers = DeclaredNumbers(meta, ignored=mapping.guess.correction.real if mapping.guess.correction else ())
+    return mapping.run_by(typed, meta)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import functools
 import itertools
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -16,10 +16,10 @@ from ... import _abi, _tasks
 from ..._binding._single_warnings import SingleWarning
 from ..._conversion._lineage import lineage
 from .._calls._arguments import operand
-from .._calls._gaps import INTEGERS
+from .._calls._gaps import INTEGERS, has_gaps
 from .._calls._same_rows import beside, is_beside
 from .._expression._kinds import RowsBase, new_series
-from ._converted_numbers import column_called, key_of_call, warn_from_task
+from ._converted_numbers import DeclaredNumbers, column_called, key_of_call, refute_from_task, warn_from_task
 
 
 class Shown(NamedTuple):
@@ -79,18 +79,24 @@ def warning_of(key: str, label: Any, is_certain: bool) -> SingleWarning:
         'wrap around: cast it first with astype("float64") for pandas\' results, or with astype("int64") to keep integers'))
 
 
-def watching_integers(call: _tasks.Call, inputs: dict[int, Any], shown: Shown | None) -> tuple[_tasks.Call, list[Any]]:
+def watching_integers(call: _tasks.Call, inputs: dict[int, Any], shown: Shown | None, numbers: DeclaredNumbers | None,
+                      warns: bool) -> tuple[_tasks.Call, list[Any]]:
     """The call that replaces `call`, and the lazy arguments that it takes after the others. `inputs` are these, by slot.
-    Without `shown`, which is for slot 0, the user's function gets them all."""
+    Without `shown`, which is for slot 0, the user's function gets them all. Where pandas has floats, the floats among
+    `numbers` are right for results that are integers here. Unless it `warns`, the call looks only for that."""
+    if not warns and not (numbers and numbers.keys_of_floats()):
+        return call, []
     witnesses, key = Witnesses(), key_of_call()
     suspects: dict[str, Suspect] = {}
+    labels_shown: list[Any] = []
     for slot, rows in inputs.items():
         if not isinstance(rows, RowsBase) or shown and slot:
             continue
         (labels, convert), kinds = shown or all_columns(rows), rows._kinds()
+        labels_shown += labels.values() if rows.ndim == 2 else ()
         for i, label in labels.items():
             if kinds[i] not in INTEGERS or repr(label) in suspects or \
-                    _abi.dk_frame_column_nulls(rows._frame, i) == _abi.DK_NULLS_NONE:
+                    _abi.dk_frame_column_nulls(rows._frame, i) == _abi.DK_NULLS_NONE or not (warns or has_gaps(rows, i)):
                 continue
             column = new_series(_abi.dk_col_at(rows._frame, i)) if rows.ndim == 2 else rows
             is_unwitnessed = asked("unwitnessed", column) is not None
@@ -100,14 +106,20 @@ def watching_integers(call: _tasks.Call, inputs: dict[int, Any], shown: Shown | 
     if not suspects:
         return call, []
     slots = tuple(map(_tasks.Slot, range(len(call.args) + len(witnesses.groups))))
-    return _tasks.Call(functools.partial(run_watching, call, list(suspects.values())), slots, {}, True), witnesses.arguments()
+    refuted = numbers.keys_of_floats([one for one in labels_shown if repr(one) not in suspects]) if numbers else []
+    watching = functools.partial(run_watching, call, list(suspects.values()), refuted=refuted, warns=warns)
+    return _tasks.Call(watching, slots, {}, True), witnesses.arguments()
 
 
-def run_watching(call: _tasks.Call, suspects: list[Suspect], *parts: Any) -> Any:
+def run_watching(call: _tasks.Call, suspects: list[Suspect], *parts: Any, refuted: Sequence[str] = (), warns: bool = True) -> Any:
     count = len(call.args)
     had_nulls: list[Any] = [np.atleast_2d(one).any(axis=0) for one in parts[count:]]
     for slot, position, convert, witnesses, warning in suspects:
         if not witnesses or any(had_nulls[argument][i] for argument, i in witnesses):
+            for key in refuted:
+                refute_from_task(key)
+            if not warns:
+                continue
             part = convert(parts[slot]) if convert else parts[slot]
             is_shown = len(part) or witnesses  # other partitions may have no witness of these nulls
             if is_shown and (part.dtype if part.ndim == 1 else part.dtypes.iloc[position]).kind in "iu":

@@ -14,7 +14,8 @@ from ..._conversion._inference import type_of, types_of
 from ..._conversion._none_columns import none_columns
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import cast, with_types
-from ..._support._pandas_versions import STR
+from ..._support._pandas_versions import STR, TIME_UNIT
+from .._calls._gaps import with_new_nulls
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
@@ -22,11 +23,12 @@ from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
 from .._translation._translate import PLAIN_TYPES, Translation
 from .._translation._values import INTEGERS, Untranslatable, as_untranslatable, kind_of
-from ._converted_numbers import DeclaredNumbers, warn_of_floats
+from ._converted_numbers import DeclaredNumbers, has_other_unit, warn_of_conversion
 from ._fitting import Fitted, fitted, numpy_dtype
 from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index, is_near
+from ._native_results import as_pandas_times, checked_in_tasks, from_integers
 from ._rowwise import made_of_examples, may_mislead
 from ._user_meta import is_narrow, mark_as_weak
 
@@ -137,6 +139,24 @@ def settled_type(translation: Translation, rows: Any) -> str | None:
     return None if is_unsure or has_restored_types(rows) and not are_nested else translation.plain_type
 
 
+def with_warning(made: Any, translation: Translation, rows: Any, call: _tasks.Call) -> Any:
+    """The native results in the type of `meta`, which may not be Python's."""
+    if made.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS):
+        return from_integers(made, rows, translation.is_uniform)
+    if made.dtype.kind not in "mM":
+        return made
+    try:
+        found = call.run([rows._example()]).dropna()
+    except Exception:
+        found = pd.Series()
+    dtype = found.dtype if len(found) else np.dtype(f"{made.dtype.kind}8[{TIME_UNIT}]")  # as of strings that are parsed
+    if has_other_unit(dtype, made.dtype) and not len(found) and made.dtype == "datetime64[ns]":
+        return checked_in_tasks(made, as_pandas_times)
+    if has_other_unit(dtype, made.dtype):
+        warn_of_conversion(made.name, dtype, made.dtype)
+    return made
+
+
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
     """`call` computes the function for a pandas object with the columns of `rows`. Unless `declared` or the translation
     settles the type of the result, dummy rows do.   Errors: Untranslatable."""
@@ -164,11 +184,9 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
     if guess and not guess.is_probed and not is_declared:
         guess.probe = probe_of(translation, meta, guess)
     translation.keep_copies()
-    # Python gets only some of the rows, whose integers may stand beside the floats of others.
-    numbers = DeclaredNumbers(declared, "iu") if is_declared else None
-    if is_declared and declared.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS) \
-            and translation.is_complete:
-        warn_of_floats(declared.name, declared.dtype)
+    if guess and declared is not None and not is_declared:
+        guess.is_open = True
+    numbers = DeclaredNumbers(declared, sees_all_rows=False) if is_declared else None
     typed = on_partition(Fitted(call, meta, numbers=numbers) if is_declared else Typed(call, meta, only_missing=True))
     try:
         if takes_objects and meta.ndim == 1 and meta.dtype == object and meta.isna().all():
@@ -176,11 +194,16 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
         made = with_python(translation, rows, typed, meta, guess)
     except Untranslatable as reason:
         note(name, reason)
+        if numbers:
+            numbers.sees_all_rows = True
         call.received = {0: rows._received} if rows._received else None
         made = rows._mapped(typed, _tasks.register_name(name), meta, _abi.dk_map_rows, guess=guess)
     else:
         if guess and guess.feeds_function and guess.correction and guess.correction.had_integers and meta.dtype == "float64":
             made = as_in_python(made, translation, meta, guess)
+        if is_declared and made.dtype == declared.dtype:
+            made = with_warning(made, translation, rows, call)
+        made = made if translation.is_uniform else with_new_nulls(made)
         note(name, None)
         tell_of_strings(rows)
     if takes_objects and not is_declared and settled is None and may_mislead(meta) and is_near(rows):

@@ -23,9 +23,9 @@ from .._translation._nested_inputs import has_integer_lists
 from .._translation._rows import fields_of
 from .._translation._values import Untranslatable
 from .._types._categories import as_values
-from ._converted_numbers import as_declared_by_meta
 from ._meta import as_described, tell_guess
 from ._methods import Method
+from ._native_results import as_declared_by_meta
 from ._rowwise import rowwise
 from ._translated import is_open, note, translated
 from ._translated_objects import translated_objects

@@ -18,7 +18,7 @@ from ..._conversion import _carried, _logical, _nested
 from ..._support._pandas_versions import IS_PANDAS_2, STR, is_str
 from .._calls._arguments import operand
 from .._calls._native import made_of
-from .._functions import _converted_numbers, _meta, _user_meta
+from .._functions import _meta, _native_results, _user_meta
 from . import _group_recipes
 from ._group_labels import is_unobserved
 
@@ -146,7 +146,7 @@ def like_meta(made: Any, meta: Any) -> Any:
     if made is None or meta is None:
         return made
     example = _meta.as_described(meta)
-    return _converted_numbers.as_declared_by_meta(made, example) if made.ndim == example.ndim == 1 else None
+    return _native_results.as_declared_by_meta(made, example) if made.ndim == example.ndim == 1 else None
 
 
 def aggregated_by_builtin(groups: Any, func: Any, meta: Any, method: str = "agg") -> Any:

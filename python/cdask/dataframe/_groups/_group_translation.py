@@ -10,11 +10,10 @@ import numpy as np
 from ... import _abi, _tasks
 from .._calls._same_rows import labelled, side_by_side
 from .._expression._kinds import new_series
-from .._functions._converted_numbers import warn_of_floats
 from .._functions._meta import as_described
+from .._functions._native_results import as_declared_by_meta
 from .._functions._translated import note
 from .._translation._aggregates import Aggregate, GroupColumn, GroupFrame, Record, checked
-from .._translation._conditions import native
 from .._translation._translate import Translation
 from .._translation._values import INTEGERS, NUMBERS, Untranslatable, as_untranslatable, stored, value_of
 from ._group_labels import has_categories
@@ -96,8 +95,7 @@ def as_declared(made: Any, meta: Any) -> Any:
     if made.ndim == 2:
         return labelled([as_declared(made[name], meta[name]) for name in made._names()], made._names())
     if meta.dtype == np.float64 and made.dtype == np.int64:
-        warn_of_floats(meta.name, meta.dtype)
-        made = native("astype", made, "float64")
+        return as_declared_by_meta(made, meta)
     if meta.dtype not in (made.dtype, np.dtype(object)):
         raise Untranslatable(f"meta, which has another type than {made.dtype}")
     return made.rename(meta.name)

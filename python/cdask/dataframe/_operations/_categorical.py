@@ -11,7 +11,7 @@ from ..._computing._collections import compute
 from ..._computing._replay import recorded, require_real_types
 from ..._computing._settling import defers_values
 from ..._conversion import _labels
-from ..._conversion._dtypes import knows_categories
+from ..._conversion._dtypes import knows_categories, lists_categories
 from ..._conversion._retyping import with_categories
 from ..._support._absent import missing
 from ..._support._pandas_versions import is_str
@@ -70,7 +70,8 @@ class Categories:
     @property
     def ordered(self) -> bool:
         """Whether the categorical is ordered."""
-        return _categories.is_ordered(self._series)
+        dtype = self._series.dtype
+        return bool(dtype.ordered) if lists_categories(dtype) else _categories.is_ordered(self._series)
 
     @property
     def codes(self) -> Series:

@@ -15,6 +15,7 @@ from .._calls._stored_values import stored_keys
 from .._expression._collections import Collection
 from .._functions._lookups import MappedByLookup, is_series, map_lookup
 from .._functions._methods import Method
+from .._functions._native_results import as_declared_by_meta
 from .._functions._null_bools import MapOfBools, has_bools
 from .._functions._value_functions import with_function
 from .._types._categories import as_values, dtype_of, has_object_categories, is_ordered
@@ -28,7 +29,9 @@ def map_series(column: Any, func: Any, options: dict[str, Any], meta: Any) -> An
     func = stored_keys(func, column.dtype)
     made = looked_up(column, func, options)
     if made is None and is_series(column) and not keeps_categories(column, func):
-        made = mapped_by_table(column, None if meta is None else described(column, meta), func, **options)
+        declared = None if meta is None else described(column, meta)
+        made = mapped_by_table(column, declared, func, **options)
+        made = made if made is None or declared is None else as_declared_by_meta(made, declared)
     return map_values(column, func, options, meta) if made is None else made
 
 

@@ -19,7 +19,9 @@ from .._calls._hive_keys import tell_of_strings
 from .._expression._kinds import RowBase, RowsBase, new_frame, new_series
 from .._functions._checks import note_check
 from .._functions._column_order import has_open_order, in_partition_order
+from .._functions._converted_numbers import DeclaredNumbers
 from .._functions._earlier_types import flagging, in_earlier_types, keep_integers
+from .._functions._fitting import columns_of, is_unknown
 from .._functions._gather import whole
 from .._functions._guesses import Checked, corrected
 from .._functions._mapped import Made, is_delayed, keywords_for, warn_of_divisions
@@ -160,7 +162,11 @@ def map_partitions(rows: Any, func: Any, args: tuple, meta: Any, enforce_metadat
         meta = with_index_of_result(meta, lazies, call)
     if is_users(func) or any(callable(one) and not isinstance(one, type) and is_users(one) for one in (*args, *kwargs.values())):
         call = once(call, len(lazies))
-    call = _tasks.Call(Typed(call, meta, only_missing=True), tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
+    typed = Typed(call, meta, only_missing=True)
+    if guess and guess.warns:
+        typed.numbers = DeclaredNumbers(meta, ignored=guess.correction.real if guess.correction else ())
+        guess.is_open |= is_given and any(map(is_unknown, columns_of(meta)))
+    call = _tasks.Call(typed, tuple(map(_tasks.Slot, range(len(lazies)))), {}, True)
     return lazies[0]._mapped(call, _tasks.register(func), meta, build, given, behind_object=found,
                              marks_times=is_given or not for_user, wide_types=wide_types_known_to(func), guess=guess,
                              shown=shown_by(func))
@@ -168,13 +174,13 @@ def map_partitions(rows: Any, func: Any, args: tuple, meta: Any, enforce_metadat
 
 def mapped(data: Any, call: Any, name: Any, meta: Any, build: Any, given: Any, types: Any, behind_object: Any, marks_times: bool,
            wide_types: Any, guess: Any, shown: Any) -> Any:
-    meta = as_meta(meta)
+    meta, numbers = as_meta(meta), call.function.numbers if isinstance(call.function, Typed) else None
     types = (types_made(meta, data) if types is None else types) | (behind_object or {})
     schema = PandasSchema.of_example(meta, types)
     schema.levels |= levels_made(meta.index, data, wide_types or {})
     if guess and guess.warns and isinstance(call.function, Typed) and has_open_order(guess, data):
-        call, numbers = in_partition_order(call, guess, data)
-        given = [*given, numbers]
+        call, positions = in_partition_order(call, guess, data)
+        given = [*given, positions]
     is_told = build is _abi.dk_map_numbered_partitions or build is _abi.dk_map_with_pushdown
     slots = tuple(map(_tasks.Slot, range(1 + len(given) + is_told)))
     is_users_call = bool(guess and guess.warns)
@@ -193,7 +199,7 @@ def mapped(data: Any, call: Any, name: Any, meta: Any, build: Any, given: Any, t
         call = _tasks.Call(completing, slots, {}, True)
     if guess:
         by_label = {_labels.plain(key): of for key, of in types.items() if _carried.is_carried(of)}
-        checked = Checked(call, guess, meta, by_label, build is not _abi.dk_map_rows, not schema.levels, widened)
+        checked = Checked(call, guess, meta, by_label, build is not _abi.dk_map_rows, not schema.levels, widened, numbers)
         call = _tasks.Call(checked, slots, {}, True)
     stored = schema.to_encode()
     stored.columns |= nones if is_users_call else {}
@@ -204,9 +210,8 @@ def mapped(data: Any, call: Any, name: Any, meta: Any, build: Any, given: Any, t
     if is_users_call:
         call, flags = in_earlier_types(call, inputs)
         given = [*given, *flags]
-    if gets_partitions:
-        call, witnesses = watching_integers(call, inputs, shown)
-        given = [*given, *witnesses]
+    call, witnesses = watching_integers(call, inputs, shown, numbers, warns=gets_partitions)
+    given = [*given, *witnesses]
 
     def built(call, example):
         table = _arrow.table(example)

@@ -413,7 +413,7 @@ def named(function, name):
         except TypeError:
             if name in ORDERINGS and type(self).__name__ == "DataFrame" and "category" in self._types():
                 return compared_by_column(name, self, other)
-            if name not in ORDERINGS or not _categories.is_ordered(self):
+            if name not in ORDERINGS or not _categories.is_declared_ordered(self):
                 raise
             return _ordered_categories.compared(name, self, other)
     method.__name__ = name

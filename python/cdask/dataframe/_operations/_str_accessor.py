@@ -9,7 +9,7 @@ import pandas as pd
 from ... import _abi
 from ..._computing._replay import require_real_types
 from ..._conversion import _labels
-from ..._conversion._dtypes import knows_categories
+from ..._conversion._dtypes import knows_categories, lists_categories
 from ..._conversion._type_info import has_nullable_categories
 from ..._support._absent import missing
 from ..._support._pandas_versions import STR, holds_strings
@@ -29,6 +29,8 @@ if TYPE_CHECKING:
 def has_string_categories(series: Series) -> bool:
     """Asks the column before any joins, so that these need not run."""
     source = new_series(_abi.dk_category_source(series._frame))
+    if lists_categories(source.dtype) and source.dtype.categories.inferred_type == "string":  # also those of `meta`
+        return True
     if not knows_categories(source.dtype):
         require_real_types()  # programs ask hasattr(series, "str")
     return _categories.dtype_of(source).categories.inferred_type in ("string", "empty")

@@ -11,8 +11,10 @@ from ..._conversion import _carried, _logical
 from ..._native_misfits import Overflow, has_failed
 from ..._support._pandas_versions import IS_PANDAS_2, TIME_UNIT, holds_strings
 from .._expression._kinds import FrameBase, SeriesBase
+from .._functions._converted_numbers import has_other_unit, unit_of, warn_of_conversion
 from .._functions._guesses import Correction
 from .._functions._meta import as_described
+from .._functions._native_results import as_pandas_times, checked_in_tasks
 from .._functions._rowwise import rowwise
 from .._types._categories import as_values
 from ._dask_collections import own_rows
@@ -66,7 +68,9 @@ def to_datetime(arg: Any, **kwargs: Any) -> Series:
     arg = as_values(arg) if arg.dtype == "category" else arg
     if IS_PANDAS_2 and holds_strings(arg.dtype) and (is_wide or far_example(meta, None) is not None):
         return wide_from_iso(arg, **kwargs)
-    return of_column(arg, meta, is_wide, kwargs)
+    made = of_column(arg, meta, is_wide, kwargs)
+    is_plain = meta is not None and not _logical.is_wide(made.dtype) and not _carried.is_any(arg.dtype)
+    return with_warning(made, arg, kwargs) if is_plain else made
 
 
 def of_column(column: Any, meta: Any, is_wide: bool, options: dict[str, Any]) -> Any:
@@ -104,7 +108,18 @@ def mapped_natively(column: Any, meta: Any, options: dict[str, Any]) -> Any:
     if not isinstance(example, pd.Series) or far_example(example, None) is not None:
         return None
     made = converted_natively(column, example.dtype, options)
-    return None if made is None else made.rename(example.name)
+    return None if made is None else with_warning(made.rename(example.name), column, options)
+
+
+def with_warning(made: Any, column: Any, options: dict[str, Any]) -> Any:
+    """The timestamps that were made of `column` in the unit of `meta`, which may not be that of pandas."""
+    found, form = pd.api.types.pandas_dtype(time_type_of(column, None, options)), options.get("format")
+    if not has_other_unit(found, made.dtype):
+        return made
+    if unit_of(made.dtype) == "ns" and column.dtype.kind == "O" and (form in (None, "ISO8601", "mixed") or "%f" in form):
+        return checked_in_tasks(made, as_pandas_times)
+    warn_of_conversion(made.name, made._example().dt.as_unit(unit_of(found)).dtype, made.dtype)
+    return made
 
 
 def wide_from_iso(strings: Any, format: str | None = None, utc: bool = False, **others: Any) -> Any:

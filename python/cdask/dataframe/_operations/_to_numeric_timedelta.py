@@ -19,7 +19,9 @@ from .._calls._gaps import with_new_gaps
 from .._calls._native import made_of
 from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase
+from .._functions._converted_numbers import warn_of_conversion
 from .._functions._meta import as_described, is_near
+from .._functions._native_results import as_parsed_numbers, checked_in_tasks
 from .._functions._rowwise import rowwise
 from .._support._mixed import DelayedTable
 from .._support._typed import type_with_na
@@ -116,6 +118,8 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         return converted(pd.to_numeric, arg, dtype, kwargs)
     strings = arg.astype(STR) if arg.dtype.kind in "iu" else arg
     may_have_gaps = errors == "coerce"
+    if downcast is None and dtype.kind == "f" and dtype.itemsize < 8:
+        warn_of_conversion(arg.name, "float64", dtype)
     if meta is None:
         dtype, may_have_gaps = parsed_type(strings, downcast)
         if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
@@ -139,9 +143,12 @@ def partitions_to_numeric(column: Any, args: tuple, kwargs: dict[str, Any], meta
     if not isinstance(example, pd.Series) or example.dtype not in ("int64", "float64"):
         return None
     try:  # `meta` is a guess here, so integers are checked
-        return to_numeric(column, errors, meta=example if example.dtype == "float64" else None).rename(example.name)
+        made = to_numeric(column, errors, meta=example if example.dtype == "float64" else None).rename(example.name)
     except OverflowError:
         return None
+    if example.dtype != "float64":
+        return made
+    return checked_in_tasks(made, as_parsed_numbers, given=[made_of("parse_int64", column, []).notna()])
 
 
 MISSING = """Whether each value is {what}.

@@ -18,6 +18,7 @@ class Typed:
     """Runs a call and gives its result the types of `meta`, which pandas gives up where values are missing."""
 
     objects: Collection[Any] = ()  # the labels of a user's objects, which keep their missing values. Earlier pickles lack it
+    numbers: Any = None  # DeclaredNumbers, which warns of the conversions of a user's results
 
     def __init__(self, call: _tasks.Call, meta: Any, only_missing: bool = False) -> None:
         """`only_missing`: columns keep their type, unless missing values explain it."""
@@ -26,6 +27,8 @@ class Typed:
 
     def __call__(self, *parts: Any) -> Any:
         made = self.call.run(list(parts))
+        if self.numbers:
+            self.numbers.notice(made)
         if isinstance(made, (pd.Series, pd.DataFrame)) and made.attrs.pop(HAS_FLOATS, False):
             return made
         is_frame = isinstance(made, pd.DataFrame) and isinstance(self.types, dict)

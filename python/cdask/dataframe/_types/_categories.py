@@ -53,6 +53,12 @@ def is_ordered(column: Any) -> bool:
     return dtype_of(column).ordered  # type: ignore[no-any-return]
 
 
+def is_declared_ordered(column: Any) -> bool:
+    """The same, but `meta` counts, as in Dask. For steps that choose nothing by it, or that pandas checks in each partition."""
+    dtype = getattr(column, "dtype", None)
+    return bool(dtype.ordered) if isinstance(dtype, _dtypes.Declared) and dtype.ordered else is_ordered(column)
+
+
 def with_real_categories(example: Any, rows: Any, only_ordered: bool = False) -> Any:
     """Made-up rows of lazy `rows`, with the real categories of its columns: only these tell whether there is an order."""
     def real(values: pd.Series, column: Any) -> pd.Series:
