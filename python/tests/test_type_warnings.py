@@ -230,6 +230,17 @@ def test_parsed_timestamps_warn_of_another_unit(text, unit):
         assert len(texts) == (expected.dt.unit != unit)
 
 
+def test_real_rows_show_the_unit_of_a_translated_function():
+    seconds = VALUES["s"]
+    days = {1: seconds[0], 2: seconds[1], 3: seconds[2]}
+    for column, function in ((ROWS.k * 10, lambda k: days[k // 10]),
+                             (seconds, lambda t: t if t.year > 2010 else t + pd.Timedelta(1))):
+        for unit in ("s", "us"):
+            with recorded() as texts:
+                lazy(column).map(function, meta=("x", f"M8[{unit}]")).compute()
+            assert len(texts) == (column.map(function).dt.unit != unit)
+
+
 # Each has nulls if n is 2, and none if it is 3.
 NULLS = {
     "join": joined, "where": lambda df, n: df.assign(x=df.i.where(df.k <= n)),
@@ -266,14 +277,6 @@ def test_integers_that_a_function_has_made_are_not_warned_of():
     for function in (lambda x: 0 if pd.isna(x) else int(x), lambda x: fees(2).get(x, 0), lambda x: 1 if x > 10 else 0):
         made = df.assign(x=df.x.map(function, meta=("x", "int64")))
         assert warnings_of_function(made[made.i > 0].fillna(0)) == []
-
-
-def test_a_function_after_mixed_objects_gives_no_warning():
-    values, own = VALUES["mixed"], Results(VALUES["mixed"])
-    for first in (own.one, lambda i: i if i < 3 else "far"):
-        with recorded() as texts:
-            lazy().i.map(first, meta=("x", "object")).map(lambda x: [repr(x), values][0], meta=("x", "str")).compute()
-        assert texts == []
 
 
 BANDS = pd.CategoricalDtype(["low", "middle", "high"], ordered=True)

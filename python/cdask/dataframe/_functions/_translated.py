@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 from typing import Any
 
 import numpy as np
@@ -14,21 +15,21 @@ from ..._conversion._inference import type_of, types_of
 from ..._conversion._none_columns import none_columns
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import cast, with_types
-from ..._support._pandas_versions import STR, TIME_UNIT
+from ..._support._pandas_versions import STR
 from .._calls._gaps import with_new_nulls
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
 from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
-from .._translation._translate import PLAIN_TYPES, Translation
+from .._translation._translate import FIELDS_MAX, PLAIN_TYPES, Translation
 from .._translation._values import INTEGERS, Untranslatable, as_untranslatable, kind_of
-from ._converted_numbers import DeclaredNumbers, has_other_unit, warn_of_conversion
+from ._converted_numbers import DeclaredNumbers
 from ._fitting import Fitted, fitted, numpy_dtype
 from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index, is_near
-from ._native_results import as_pandas_times, checked_in_tasks, from_integers
+from ._native_results import checked_in_tasks, from_integers
 from ._rowwise import made_of_examples, may_mislead
 from ._user_meta import is_narrow, mark_as_weak
 
@@ -143,18 +144,21 @@ def with_warning(made: Any, translation: Translation, rows: Any, call: _tasks.Ca
     """The native results in the type of `meta`, which may not be Python's."""
     if made.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS):
         return from_integers(made, rows, translation.is_uniform)
-    if made.dtype.kind not in "mM":
+    if made.dtype.kind not in "mM" or len(rows._names()) >= FIELDS_MAX:
         return made
-    try:
-        found = call.run([rows._example()]).dropna()
-    except Exception:
-        found = pd.Series()
-    dtype = found.dtype if len(found) else np.dtype(f"{made.dtype.kind}8[{TIME_UNIT}]")  # as of strings that are parsed
-    if has_other_unit(dtype, made.dtype) and not len(found) and made.dtype == "datetime64[ns]":
-        return checked_in_tasks(made, as_pandas_times)
-    if has_other_unit(dtype, made.dtype):
-        warn_of_conversion(made.name, dtype, made.dtype)
-    return made
+    with contextlib.suppress(Exception):
+        if call.run([rows._example()]).dtype == made.dtype:
+            return made
+    return checked_in_tasks(made, functools.partial(times_in_python, OfSomeRows(call, rows)), given=passed_columns(rows))
+
+
+def times_in_python(function: OfSomeRows, times: pd.Series, *columns: pd.Series) -> pd.Series:
+    """The function's own results for a few rows, which show their unit. The one with the most digits is among them."""
+    known = np.flatnonzero(times.notna())
+    if not len(known):
+        return times[:0]
+    finest = known[np.argmax(times.to_numpy()[known].view(np.int64) % 1000 > 0)]
+    return function(pd.concat(columns, axis=1).iloc[[*known[:8], known[-1], finest]])  # type: ignore[no-any-return]
 
 
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
