@@ -13,6 +13,7 @@ import weakref
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from .. import _abi
 from .._binding._lifetime import Handle
 from .._binding._warnings import advise
 from ._guessing import Guess, Misfit
@@ -196,7 +197,7 @@ class Step:
         if self.futures and not journal().stop():
             advise(f"a partition of a persisted result has other types than expected. {REPEATS}")
         if not journal().sites.isdisjoint(self.sites.values()) and any(
-                journal().has_warned or types_of(old) != types_of(new.thing)
+                journal().has_warned or is_retyped(old, new.thing)
                 for old, new in zip(before, self.inputs, strict=True) if old is not new.thing):
             advise(WIDENED)
         cancel_unfinished(self.futures)
@@ -241,6 +242,15 @@ class Step:
         self.inputs, self.arguments, self.guesses, self.futures, self.journals, self.relied_on = [], None, {}, [], [], []
         self.recorder = self.recorder if self.version else None  # the user may still hold the first, failed result
         _unfinished.discard(self)
+
+
+def is_retyped(old: Any, new: Any) -> bool:
+    """Types that have become objects do not count: a later function gets the earlier type wherever that holds the values.
+    Nor do strings, which become objects beside any other values."""
+    before, after = types_of(old), types_of(new)
+    return before != after and (None in (before, after) or len(before) != len(after) or any(
+        then != now and _abi.DK_TEXT not in (then, now) and _abi.dk_type_name(now) != b"object"
+        for then, now in zip(before, after, strict=True)))
 
 
 def warn_of_early_rows() -> None:

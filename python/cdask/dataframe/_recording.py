@@ -17,6 +17,7 @@ from .._computing import _replay
 from .._computing._origins import _origins
 from .._computing._plans import settled
 from .._computing._settling import Purpose
+from ._calls._native import size_of
 from ._expression._collections import Collection
 from ._expression._kinds import FrameBase, RowsBase
 from ._groups._group_functions import GroupWindows
@@ -87,6 +88,7 @@ def record_calls(module: dict[str, Any]) -> None:
     for name, member in showing_labels.items():
         setattr(frame, name, of_object(member, with_real_labels))
     frame.columns = of_object(frame.columns, functools.partial(with_results_if, has_index_as_column))
+    frame.shape = property(shape_of, doc=frame.shape.__doc__)
     frame.dtypes = of_object(frame.dtypes, functools.partial(with_results_if, has_open_column))
     index.dtype = of_object(index.dtype, functools.partial(with_results_if, lambda steps: True))
     index.name = of_object(index.name, functools.partial(with_results_if, has_open_index))
@@ -126,6 +128,14 @@ def with_results_if(is_open: Callable[[list[_replay.Step]], bool], thing: Any) -
 
 def with_real_labels(rows: Any) -> Any:
     return _replay.with_real_types(rows) if any(step.may_relabel for step in steps_of(rows)) else rows
+
+
+recorded_size = _replay.recorded(size_of, ignores_types=True)
+
+
+def shape_of(rows: Any) -> tuple[Any, int]:
+    """As one call, its number of columns would be a value, which needs the real types."""
+    return recorded_size(rows), len(with_real_labels(rows)._names())
 
 
 def of_object(member: Any, shown: Callable[[Any], Any]) -> Any:

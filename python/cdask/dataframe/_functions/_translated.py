@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 from typing import Any
 
 import numpy as np
@@ -15,18 +16,20 @@ from ..._conversion._none_columns import none_columns
 from ..._conversion._pandas_schema import PandasSchema, is_restored
 from ..._conversion._retyping import cast, with_types
 from ..._support._pandas_versions import STR
+from .._calls._gaps import with_new_nulls
 from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
 from .._translation._aggregates import has_restored_types
 from .._translation._conditions import native
-from .._translation._translate import PLAIN_TYPES, Translation
+from .._translation._translate import FIELDS_MAX, PLAIN_TYPES, Translation
 from .._translation._values import INTEGERS, Untranslatable, as_untranslatable, kind_of
-from ._converted_numbers import DeclaredNumbers, warn_of_floats
+from ._converted_numbers import DeclaredNumbers
 from ._fitting import Fitted, fitted, numpy_dtype
 from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index, is_near
+from ._native_results import checked_in_tasks, from_integers
 from ._rowwise import made_of_examples, may_mislead
 from ._user_meta import is_narrow, mark_as_weak
 
@@ -137,6 +140,27 @@ def settled_type(translation: Translation, rows: Any) -> str | None:
     return None if is_unsure or has_restored_types(rows) and not are_nested else translation.plain_type
 
 
+def with_warning(made: Any, translation: Translation, rows: Any, call: _tasks.Call) -> Any:
+    """The native results in the type of `meta`, which may not be Python's."""
+    if made.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS):
+        return from_integers(made, rows, translation.is_uniform)
+    if made.dtype.kind not in "mM" or len(rows._names()) >= FIELDS_MAX:
+        return made
+    with contextlib.suppress(Exception):
+        if call.run([rows._example()]).dtype == made.dtype:
+            return made
+    return checked_in_tasks(made, functools.partial(times_in_python, OfSomeRows(call, rows)), given=passed_columns(rows))
+
+
+def times_in_python(function: OfSomeRows, times: pd.Series, *columns: pd.Series) -> pd.Series:
+    """The function's own results for a few rows, which show their unit. The one with the most digits is among them."""
+    known = np.flatnonzero(times.notna())
+    if not len(known):
+        return times[:0]
+    finest = known[np.argmax(times.to_numpy()[known].view(np.int64) % 1000 > 0)]
+    return function(pd.concat(columns, axis=1).iloc[[*known[:8], known[-1], finest]])  # type: ignore[no-any-return]
+
+
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:
     """`call` computes the function for a pandas object with the columns of `rows`. Unless `declared` or the translation
     settles the type of the result, dummy rows do.   Errors: Untranslatable."""
@@ -164,11 +188,9 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
     if guess and not guess.is_probed and not is_declared:
         guess.probe = probe_of(translation, meta, guess)
     translation.keep_copies()
-    # Python gets only some of the rows, whose integers may stand beside the floats of others.
-    numbers = DeclaredNumbers(declared, "iu") if is_declared else None
-    if is_declared and declared.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS) \
-            and translation.is_complete:
-        warn_of_floats(declared.name, declared.dtype)
+    if guess and declared is not None and not is_declared:
+        guess.is_open = True
+    numbers = DeclaredNumbers(declared, sees_all_rows=False) if is_declared else None
     typed = on_partition(Fitted(call, meta, numbers=numbers) if is_declared else Typed(call, meta, only_missing=True))
     try:
         if takes_objects and meta.ndim == 1 and meta.dtype == object and meta.isna().all():
@@ -176,11 +198,16 @@ def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str
         made = with_python(translation, rows, typed, meta, guess)
     except Untranslatable as reason:
         note(name, reason)
+        if numbers:
+            numbers.sees_all_rows = True
         call.received = {0: rows._received} if rows._received else None
         made = rows._mapped(typed, _tasks.register_name(name), meta, _abi.dk_map_rows, guess=guess)
     else:
         if guess and guess.feeds_function and guess.correction and guess.correction.had_integers and meta.dtype == "float64":
             made = as_in_python(made, translation, meta, guess)
+        if is_declared and made.dtype == declared.dtype:
+            made = with_warning(made, translation, rows, call)
+        made = made if translation.is_uniform else with_new_nulls(made)
         note(name, None)
         tell_of_strings(rows)
     if takes_objects and not is_declared and settled is None and may_mislead(meta) and is_near(rows):
