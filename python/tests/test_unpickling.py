@@ -7,6 +7,7 @@ import sys
 import pytest
 
 import cdask
+from cdask._serializing import _pickling
 
 # The package is entered by `late` while another thread is in `early`. Each then waits for the other's module.
 PACKAGE = {"__init__": "from . import early, late\n",
@@ -36,3 +37,27 @@ def test_package_has_one_way_to_unpickle():
     users = {path.name for path in folder.rglob("*.py") for node in ast.walk(ast.parse(path.read_text()))
              if isinstance(node, ast.Attribute) and ast.unparse(node).endswith(("pickle.loads", "pickle.Unpickler"))}
     assert users == {"_pickling.py"}
+
+
+# A module that waits for the event loop of the worker would not return, so it looks at what that thread does.
+WITNESS = """
+import sys, distributed
+frame = sys._current_frames()[distributed.get_worker().thread_id]
+while frame and frame.f_code.co_name != "hold":
+    frame = frame.f_back
+class Witness:
+    is_loop_held = frame is not None
+"""
+
+
+@pytest.mark.parametrize("data", [b"cwitness\nWitness\n.", b"ccloudpickle.cloudpickle\nsubimport\n(Vwitness\ntR."],
+                         ids=["class", "module"])
+def test_the_event_loop_of_dasks_worker_waits_while_a_task_imports(tmp_path, monkeypatch, data):
+    """It imports for Dask's tasks, and the worker closes if it finds a package half imported."""
+    distributed = pytest.importorskip("distributed")
+    (tmp_path / "witness.py").write_text(WITNESS)
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setattr(_pickling, "_imported", set())
+    with distributed.Client(processes=False, n_workers=1, dashboard_address=None, set_as_default=False) as client:
+        client.submit(lambda: _pickling.unpickled(data) and None).result()
+    assert sys.modules.pop("witness").Witness.is_loop_held

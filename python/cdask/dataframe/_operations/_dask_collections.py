@@ -17,6 +17,7 @@ from ..._for_dask import _dask_settings, _dask_shuffles
 from ..._on_dask._dask_protocol import is_dask_collection
 from ..._serializing import _pickling
 from ..._support._requirements import require
+from ..._support._worker_imports import importing
 from .._functions import _mapped
 from .._support._mixed import DelayedTable
 from .._types import _categories
@@ -27,7 +28,8 @@ def package(name: str) -> Any:
     """A module of Dask; None: there is no Dask.   Errors: ImportError (it is too old)."""
     _dask_settings.refuse_old_dask()
     try:
-        return importlib.import_module(f"dask.{name}")
+        with importing(f"dask.{name}"):
+            return importlib.import_module(f"dask.{name}")
     except ImportError:
         return None
 
