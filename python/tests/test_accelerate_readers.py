@@ -161,3 +161,52 @@ def test_random_values_of_json(tmp_path, seed):
     odd = {draw.choice("nxsb"): draw.choice(["2.50", '"0.35"', '"7"', "2.0", "true", "null", "NaN", "-Infinity", "[1]", '""'])}
     print(odd)
     compared(json_reader(tmp_path, draw, draw.choice(JSON_OPTIONS), odd))
+
+
+@pytest.mark.parametrize("options", [
+    {}, {"parse_dates": ["t"]}, {"usecols": ["x", "s"]}, {"header": None, "skiprows": 1}, {"names": list("xstn"), "header": 0},
+    {"blocksize": 50}, {"dtype": {"s": "category"}}, {"comment": "#"}, {"sep": ";", "decimal": ","}], ids=str)
+def test_pandas_does_not_parse_each_small_file(tmp_path, monkeypatch, options):
+    rows = pd.DataFrame({"x": [1.0, None, 3.0] * 2, "s": "a,b", "t": "2024-02-01", "n": 4})
+    text = rows.to_csv(index=False, **{name: options[name] for name in options.keys() & {"sep", "decimal"}})
+    for i in range(20):
+        (tmp_path / f"{i:02}.csv").write_text("# note\n" * ("comment" in options) + text + "\n")
+    df, calls, read = dd.read_csv(tmp_path / "*.csv", **options), [], pd.io.parsers.TextFileReader.read
+    expected = df.compute()
+    monkeypatch.setattr(pd.io.parsers.TextFileReader, "read", lambda *args: calls.append(1) or read(*args))
+    with accelerated() as entries:
+        assert_same(df.compute(), expected)
+    assert entries[-1].native == ["read-csv"] and len(calls) < 8
+
+
+@pytest.mark.parametrize(("last", "options"), [
+    ("b,a\nx,1.5\n", {}), ("a,b\n0,2.5,x\n1,2.5,y\n", {}), ("a,b\n0,2.5,x\n1,2.5,y\n", {"usecols": ["a", "b"]}),
+    ("a,b\n1.5,007\n", {}), ("a,b\n-0,x\n", {}), ("a,b\n1.5,1e5\n", {}), ("a,b\n1.5,true\n", {}), ("a,b\n", {}),
+    ('a,b\n1.5,"7\n"\n', {}), ("a,b\n1.5,07\r2.5,08\n", {}), ("a,b\n\n1.5,07\n", {}), ("a,b\n1.5,07#x\n", {"comment": "#"}),
+    ("a,b\n1.5\n", {"header": None, "skiprows": 1}), ("a,b\n1.5,07,3\n", {"on_bad_lines": "skip"})])
+def test_an_odd_file_among_those_that_are_parsed_together(tmp_path, last, options):
+    for i, text in enumerate(["a,b\n1.5,x\n"] * 3 + [last, "a,b\n2.5,y\n"]):
+        (tmp_path / f"{i}.csv").write_bytes(text.encode())
+    compared(lambda: dd.read_csv(tmp_path / "*.csv", **options).astype("string"))
+
+
+@pytest.mark.parametrize("skipped", [0, 30], ids=["dense", "sparse"])
+@pytest.mark.parametrize(("written", "options"), [
+    ({}, {}), ({}, {"blocksize": 150}), ({"float_format": "%.0f"}, {}), ({"float_format": "%.0f"}, {"dtype": {"x": float}}),
+    ({"sep": ";", "decimal": ","}, {"sep": ";", "decimal": ","})], ids=str)
+def test_rounded_floats_are_native_with_the_zeros_of_pandas(tmp_path, written, options, skipped):
+    for i in range(3):
+        pd.DataFrame({"n": i, "x": [None] * skipped + [-0.0, 2.0, None, 0.0] * 8}).to_csv(tmp_path / f"{i}.csv", **written)
+    assert compared(lambda: 1 / dd.read_csv(tmp_path / "*.csv", **options)[["x"]]).route == "native"
+
+
+@pytest.mark.parametrize("cell", ["2024-02-01", "10.0.0.1", "-", "e", "1 2"])
+def test_sparse_strings_that_resemble_numbers_are_native(tmp_path, cell):
+    (tmp_path / "a.csv").write_text("n,s\n" + "1,\n" * 30 + f"2,{cell}\n")
+    (tmp_path / "0.csv").write_text("n,s\n1,a\n")
+    assert compared(lambda: dd.read_csv(tmp_path / "*.csv")).route == "native"
+
+
+def test_categories_of_numbers_are_declined_without_a_pass(tmp_path):
+    (tmp_path / "a.csv").write_text("n,k\n1,7\n")
+    assert not compared(lambda: dd.read_csv(tmp_path / "a.csv", dtype={"k": "category"})).discarded

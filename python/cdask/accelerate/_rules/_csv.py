@@ -2,11 +2,8 @@
 from __future__ import annotations
 
 import functools
-import io
 import re
-import weakref
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import numpy as np
@@ -17,67 +14,35 @@ from ..._support._pandas_versions import STR
 from .._declined import need
 from .._dtypes import dtypes_of, has_unknown_categories, is_supported
 from .._translator import Index, Native, Translator, class_of, rule
-from ._casts import guessed_format, parsed_times
-from ._csv_options import DATES, check_lines, literal_pattern, native_options
+from ._casts import first_values, guessed_format, parsed_times
+from ._csv_options import check_lines, has_python_parser, integer_pattern, literal_pattern, native_options
+from ._csv_peeks import findings_of
 from ._each_partition import summaries
 from ._files import selected
-from ._text_files import PEEK_NBYTES, Block, Files, check_cells, is_opaque
+from ._text_files import Block, Files, check_cells, is_opaque
 
-PEEK_NROWS = 20
 HEAD_NROWS_MAX = 1000
-REQUESTS = 16  # at a time, to a remote file system
-_starts: weakref.WeakKeyDictionary[Any, dict[Any, set[Any]]] = weakref.WeakKeyDictionary()  # by the reader's function
-
-
-def first_rows(call: dict[str, Any], block: Block, **changes: Any) -> pd.DataFrame:
-    """As Dask's task parses them, before it casts them to the dtypes of its sample."""
-    options = {name: value for name, value in call["kwargs"].items() if name not in DATES} | {"nrows": PEEK_NROWS} | changes
-    with block.peek() as file:
-        if not block.offset:
-            return call["reader"](file, **options)
-        file.seek(block.offset)
-        file.readline()
-        remaining = block.offset + (block.length or 0) - file.tell()
-        data = file.read(min(remaining, PEEK_NBYTES)) + file.readline() if remaining >= 0 else b""
-    header = call["header"] if options.get("names") is None else b""
-    need(not header or not data.startswith(header.rstrip()), "Dask takes a row for a header")
-    options |= {"skiprows": None, "header": None if options["header"] is None else "infer"}
-    return call["reader"](io.BytesIO(header + data), **options)
-
-
-def has_implicit_index(call: dict[str, Any], block: Block, rows: pd.DataFrame) -> bool:
-    """pandas makes an index of surplus fields. Row numbers look like the default index, unless 0 is read as missing.
-    That is tried only with the options under which the engine accepts such rows."""
-    if call["kwargs"].get("usecols") is not None or call["kwargs"].get("on_bad_lines") == "skip":
-        rows = first_rows(call, block, nrows=1, dtype=object, na_values=[0], na_filter=True)
-    return not (isinstance(rows.index, pd.RangeIndex) and rows.index.equals(pd.RangeIndex(len(rows))))
-
-
-def proves(column: pd.Series, dtype: Any) -> bool:
-    if dtype == np.float64:  # integers become floats only beside a missing value
-        if column.dtype != dtype or not len(values := column.to_numpy()):
-            return False
-        return bool(not np.isnan(values).any() or (np.floor(values) < values).any())
-    if dtype.kind == "M":
-        return bool(column.notna().any())
-    return bool(column.dtype.kind == "O" and (column.dtype != object or pd.api.types.infer_dtype(column) == "string"))
-
-
-def unsure_columns(function: Any, block: Block, labels: list[Any]) -> set[Any]:
-    """Those whose first rows in a block do not prove that pandas infers the sample's strings, floats or timestamps for it.
-    Errors: Declined, pandas finds other columns there."""
-    known, key = _starts.setdefault(function, {}), (block.file.fs.ukey(block.file.path), block.file.path, block.offset)
-    if key not in known:
-        rows = first_rows(function.keywords, block)
-        need(list(rows.columns) == labels, "its files have different headers")
-        need(rows.empty or not has_implicit_index(function.keywords, block, rows), "its rows have more fields than its header")
-        sample = function.keywords["head"].dtypes.to_dict()
-        known[key] = {label for label, column in rows.items() if not proves(column, sample[label])}
-    return known[key]
+FEW_ROWS = 20
+EXACT_DIGITS = 15
+MINUS_ZERO = "pandas drops the sign of -0 among integers"
 
 
 def are_all_literals(pattern: str, strings: pd.Series) -> bool:
-    return len(strings) > 0 and all(re.match(pattern, one, re.IGNORECASE) for one in strings)
+    """Mostly one of the first strings is none."""
+    return (len(strings) > 0 and all(re.match(pattern, one, re.IGNORECASE) for one in strings.iloc[:FEW_ROWS].tolist())
+            and bool(strings.drop_duplicates().str.match(pattern, case=False).all()))
+
+
+def with_zeros_of_pandas(translator: Translator, floats: Any, strings: Any, options: dict[str, Any], drops_sign: bool) -> Any:
+    """pandas reads -0 as 0 in a block that has only integers. `strings` are the same cells as they are written.
+    Unless `drops_sign`, the options may make it read them as floats."""
+    is_integer = strings.str.match(integer_pattern(options), na=True)
+    first = first_values(strings)
+    if not drops_sign or first.empty or not first.str.match(integer_pattern(options)).all():
+        need(not translator.occurs(is_integer & strings.str.match(r"\s*-[^1-9]*$", na=False)), MINUS_ZERO)
+        return floats
+    need(not translator.occurs(~is_integer | (strings.str.len() > EXACT_DIGITS)), MINUS_ZERO)
+    return floats.mask(floats == 0, 0.0)
 
 
 def dtype_to_read(column: pd.Series) -> Any:
@@ -125,28 +90,25 @@ def read_blocks(translator: Translator, node: Any, wanted: Sequence[int]) -> Nat
     options = native_options(call["reader"], given, stored)
     blocks = [Block(*task.args[:3]) for task in node.iterables[0]]
     files = Files.of(blocks, wanted)
-    with ThreadPoolExecutor(REQUESTS) as pool:
-        each: Any = pool.map if "storage_options" in files.options else map
-        unsure = set().union(*each(lambda i: unsure_columns(node.func, blocks[i], stored), wanted))
+    proven, unsure = findings_of(node.func, options, [blocks[i] for i in wanted], "storage_options" in files.options)
     labels = [meta.name] if meta.ndim == 1 else meta.columns.tolist()
-    lazy = dd.read_csv(files.urls, blocksize=call["blocksize"], include_path_column=call["colname"] or False, **options,
-                       dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in stored},
-                       **files.options)
+    read = functools.partial(dd.read_csv, files.urls, blocksize=call["blocksize"], **options, **files.options)
+    lazy = read(include_path_column=call["colname"] or False,
+                dtype={label: dtype_to_read(sample[label]) if label in labels else STR for label in stored})
     need(list(lazy.columns) == list(sample.columns), "cdask would give other columns")
     lazy, bounds = files.partitions(lazy)
 
     check_cells(translator, lazy[labels])
-    if integers := [label for label in labels if label in unsure and sample[label].dtype == np.float64]:
-        need(not translator.occurs(1 / lazy[integers] == -np.inf), "pandas drops the sign of -0 among integers")
     check_lines(translator, files, options, given.get("engine"))
     if given.get("on_bad_lines") == "warn" and not translator.doubts:  # so that a bad line is found before Dask's tasks start
         translator.occurs(lazy[stored[0]].astype(STR).str.len() < 0)
     literal = literal_pattern(options)
     for label, dtype in zip(labels, dtypes_of(meta), strict=True):
         if has_unknown_categories(dtype):  # pandas infers the type of each block's categories
-            need(not translator.occurs(lazy[label].str.match(literal, case=False, na=False)),
+            need(label not in proven and not translator.occurs(lazy[label].str.match(literal, case=False, na=False)),
                  "categories may be numbers or bools")
         elif dtype.kind == "M":
+            need(not sample[label].dt.nanosecond.any(), "its timestamps have nanoseconds")
             form, dayfirst = given.get("date_format"), given.get("dayfirst", False)
             form = form.get(label) if isinstance(form, dict) else form
             lazy[label] = parsed_times(translator, lazy[label], form or guessed_format(lazy[label], dayfirst), bounds,
@@ -154,6 +116,13 @@ def read_blocks(translator: Translator, node: Any, wanted: Sequence[int]) -> Nat
         elif dtype.kind == "O" and label in unsure:
             is_literal = summaries(lazy[label].dropna(), bounds, functools.partial(are_all_literals, literal), "bool")
             need(not translator.occurs(is_literal), "pandas reads the strings of a block as numbers or bools")
+    integers = [label for label in labels if label in unsure and sample[label].dtype == np.float64]
+    if integers and translator.occurs(1 / lazy[integers] == -np.inf):  # last, since its further doubts would renumber others
+        written, _ = files.partitions(read(dtype=dict.fromkeys(stored, STR)))
+        typed = {} if given.get("dtype") is None else given["dtype"]
+        drops_sign = type(typed) is dict and typed.keys() <= set(stored) and not has_python_parser(options, given.get("engine"))
+        for label in integers:
+            lazy[label] = with_zeros_of_pandas(translator, lazy[label], written[label], options, drops_sign)
     made = Native(selected(lazy, meta), bounds, Index.SAME if bounds else Index.OTHER, meta=meta,
                   is_final=any(map(has_unknown_categories, dtypes_of(meta))))
     if call["colname"] and call["colname"] in labels:

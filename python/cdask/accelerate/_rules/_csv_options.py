@@ -52,18 +52,32 @@ def native_options(reader: Any, given: dict[str, Any], labels: list[Any]) -> dic
 
 def literal_pattern(options: dict[str, Any]) -> str:
     """Matches at least the cells that pandas can take for numbers or bools, if case is ignored."""
-    marks = re.escape(options.get("decimal", "") + options.get("thousands", ""))
+    digit, point = rf"[\d{re.escape(options.get('thousands', ''))}]", f"[.{re.escape(options.get('decimal', ''))}]"
+    number = rf"(?:{digit}*{point}{digit}*\d|{digit}*\d{digit}*{point}?){digit}*(?:e[-+\d\s]*)?"
     words = "|".join(map(re.escape, ["true", "false", *options.get("true_values", ()), *options.get("false_values", ())]))
-    return rf"\s*([-+.,\d\se{marks}]+|{words}|[-+]?inf(inity)?)\s*$"
+    return rf"\s*(?:[-+]?(?:{number}|inf|infinity|nan)|{words})\s*$"
+
+
+def integer_pattern(options: dict[str, Any]) -> str:
+    """Matches at least the cells that pandas can take for integers."""
+    return rf"[-+\d\s{re.escape(options.get('thousands', ''))}]*$"
+
+
+def is_like_ascii(options: dict[str, Any]) -> bool:
+    return "a\n".encode(options.get("encoding") or "utf-8").endswith(b"a\n")
+
+
+def has_python_parser(options: dict[str, Any], engine: str | None) -> bool:
+    return engine == "python" or len(options["sep"].encode()) > 1 and options["sep"] != WHITESPACE
 
 
 def check_lines(translator: Translator, files: Files, options: dict[str, Any], engine: str | None) -> None:
     """The parsers differ in some rare lines, which another pass looks for."""
-    is_pattern = len(options["sep"].encode()) > 1 and (options["sep"] != WHITESPACE or engine == "python")
-    is_python = is_pattern or engine == "python"
+    is_python = has_python_parser(options, engine)
+    is_pattern = is_python and len(options["sep"].encode()) > 1
     if not is_python and not options.get("comment") and not options.get("escapechar"):
         return
-    need("a\n".encode(options.get("encoding") or "utf-8").endswith(b"a\n"), "the option encoding, with these others")
+    need(is_like_ascii(options), "the option encoding, with these others")
     lines, quote, odd = files.lines(), options.get("quotechar") or '"', []
     if comment := options.get("comment"):
         need(not options.get("skiprows") and options.get("skip_blank_lines", True), "the option comment, with these others")
