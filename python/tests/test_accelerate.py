@@ -16,6 +16,7 @@ from accelerated import SOURCES, accelerated, assert_same, assert_same_files, co
 from test_guest import run  # noqa: E402
 
 from cdask import accelerate  # noqa: E402
+from cdask._support._pandas_versions import IS_PANDAS_2  # noqa: E402
 from cdask.accelerate import _compare, _schedulers  # noqa: E402
 
 NATIVE, PARTLY, DASK = "native", "partly native", "Dask"
@@ -109,7 +110,8 @@ def test_rows_that_need_python_leave_the_function_to_dask(folder):
 @pytest.mark.parametrize(("members", "meta", "route"), [
     ([1, 2], "int64", NATIVE), ([1, 2], "float64", NATIVE), ([1, 2.5], "int64", NATIVE), (["a", "b"], "object", NATIVE),
     ([True, False], "bool", NATIVE), ([1, 2], "object", PARTLY), ([1, "b"], "int64", PARTLY), ([1, True], "int64", PARTLY),
-    (["a", None], "object", PARTLY), ([1, 2**70], "int64", PARTLY), (["a", [1]], "object", PARTLY)])
+    (["a", None], "object", PARTLY if IS_PANDAS_2 else NATIVE), ([1, 2**70], "int64", PARTLY),
+    (["a", [1]], "object", PARTLY)])
 def test_members_of_json_are_native_if_meta_announces_their_class(tmp_path, members, meta, route):
     pd.DataFrame({"s": [json.dumps({"a": one}) for one in members]}).to_csv(tmp_path / "a.csv")
     check(lambda: dd.read_csv(tmp_path / "a.csv").s.apply(lambda string: json.loads(string)["a"], meta=("s", meta)), route)
