@@ -1,5 +1,6 @@
 """cdask.accelerate says when it is off, what each obstacle costs, and how a result differs from Dask's."""
 import itertools
+import queue
 import re
 import sys
 import types
@@ -17,7 +18,7 @@ from accelerated import accelerated, orders  # noqa: E402
 
 import cdask  # noqa: E402
 from cdask import accelerate  # noqa: E402
-from cdask.accelerate import _timing  # noqa: E402
+from cdask.accelerate import _report, _timing  # noqa: E402
 from cdask.accelerate._compare import REORDERED, SAME, verdict, verdicts  # noqa: E402
 
 
@@ -158,3 +159,39 @@ def test_items_of_bags_and_other_objects():
     xr = pytest.importorskip("xarray")
     data = xr.Dataset({"a": ("x", [1.0, np.nan])}, {"x": [3, 4]})
     assert verdict(data + 1e-14, data) == SAME and "DIFFERENT" in verdict(data.assign_coords(x=[3, 5]), data)
+
+
+def quotients(df):
+    return df.k // df.n
+
+
+@pytest.mark.parametrize(("program", "cause"), [
+    (lambda df: quotients(df).max(), "FloorDiv: a division by zero"),
+    (lambda df: (df.k * 90).astype("int8").max(), "cdask raised"),
+    (lambda df: df.k.map({0: 1}, meta=("k", "i8")).sum(), "Map: some values"),
+    (lambda df: (df.k * 90).astype("int8").map_partitions(len), r"cdask raised .* \(\d of \d partitions\)"),
+    (lambda df: quotients(df).map_partitions(len), r"FloorDiv: a division by zero.* \(1 of \d partitions\)")])
+def test_discarded_native_work_has_its_time_and_cause(capsys, tmp_path, program, cause):
+    (tmp_path / "a.csv").write_text("k,n\n" + "1,1\n" * 20 + "5,0\n")
+    accelerate.install(report=True)
+    program(dd.read_csv(tmp_path / "a.csv", blocksize=44)).compute()
+    report = capsys.readouterr().err
+    assert re.search(rf"\n  discarded: [\d.]+ s of native work: {cause}", report), report
+
+
+def test_used_native_work_is_not_called_discarded(capsys, path):
+    accelerate.install(report=True)
+    dask.compute(dd.read_csv(path).y.sum(), dd.read_csv(path).map_partitions(len))
+    assert "discarded" not in capsys.readouterr().err
+
+
+def test_work_that_a_cluster_discards_is_reported_when_its_future_ends(path, monkeypatch):
+    distributed, said = pytest.importorskip("distributed"), queue.Queue()
+    monkeypatch.setattr(_report, "say", said.put)
+    with distributed.Client(processes=False, n_workers=1, dashboard_address=None) as client:
+        accelerate.install(report=True)
+        df = dd.read_csv(path)
+        for lazy, cause in (quotients(df).max(), "FloorDiv: a division"), ((df.k * 90).astype("int8").max(), "cdask raised"):
+            client.compute(lazy).result()
+            assert "discarded" not in said.get(timeout=60)
+            assert re.search(rf"client.compute has ended\n  discarded: [\d.]+ s of native work: {cause}", said.get(timeout=60))

@@ -3,6 +3,8 @@
 So the program's process cannot take over after a failure or a true doubt. The last task does that (_future_tasks.py)."""
 from __future__ import annotations
 
+import functools
+import time
 from collections.abc import Sequence
 from typing import Any
 
@@ -16,6 +18,7 @@ from .._for_dask._dask_api import FinalizeCompute, Task, TaskRef
 from .._on_dask._dask_protocol import planned_together
 from ..dataframe._operations._dask_collections import blocks_of
 from . import _future_tasks
+from ._discards import Discards
 from ._dtypes import finished
 from ._portable import portable
 from ._translator import Native, single
@@ -24,7 +27,7 @@ from ._translator import Native, single
 ENTRY = Task(None, eval, f"__import__('cdask') and __import__('importlib').import_module('{_future_tasks.__name__}').enter")
 
 
-def future_tasks(leaves: Sequence[tuple[Any, Native]]) -> dict[Any, Any]:
+def future_tasks(leaves: Sequence[tuple[Any, Native]], discards: Discards) -> dict[Any, Any]:
     """The result of each leaf has its result_key()."""
     doubts = {key: mask.any() for _, native in leaves for key, mask in native.doubts.items()}
     native_tasks: dict[Any, Any] = {}
@@ -47,7 +50,9 @@ def future_tasks(leaves: Sequence[tuple[Any, Native]]) -> dict[Any, Any]:
         inputs = [result, *(answers[key] for key in native.doubts)]
         lowered = pickle.dumps(FinalizeCompute(node).optimize(fuse=True))  # here, where the program's settings apply
         key = result_key(node)
-        tasks[key] = Task(key, portable(_future_tasks.result), lowered, *(TaskRef(keys[one]) for one in inputs))
+        log = discards.of_tasks([node], list(native.doubts))
+        function = functools.partial(portable(_future_tasks.result), log=log, start=time.time() if log else 0.0)
+        tasks[key] = Task(key, function, lowered, *(TaskRef(keys[one]) for one in inputs))
     return tasks
 
 

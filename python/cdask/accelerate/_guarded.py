@@ -20,6 +20,7 @@ from .._serializing import _pickling
 from ..dataframe._calls._same_rows import columns_of
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
 from . import _rules
+from ._discards import Discards
 from ._guarded_task import run
 from ._portable import portable
 from ._translator import RULES, Doubt, Native, class_of, inputs_first
@@ -61,7 +62,7 @@ def native_graphs(lazies: list[Any], bounds: tuple[int, ...]) -> list[tuple[dict
     return parts
 
 
-def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any]) -> Guarded | None:
+def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any], discards: Discards) -> Guarded | None:
     """The leaves have one source. Their tasks take over those of the doubts that they can. None: they are not independent."""
     nodes, natives = zip(*leaves, strict=True)
     bounds, lazies = natives[0].bounds, [one.lazy for one in natives]
@@ -70,20 +71,20 @@ def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any]) -> G
     doubts = {key: mask for key, mask in doubts.items() if any(key in one.doubts for one in natives)
               and isinstance(mask, (FrameBase, SeriesBase)) and mask.npartitions == bounds[-1]}
     if (graphs := native_graphs([*lazies, *map(true_rows, doubts.values())], bounds)) is None:
-        return guarded(leaves, {}) if doubts else None
+        return guarded(leaves, {}, discards) if doubts else None
     graph, keys = graphs[0]
     own = culled(graph, [key for some in keys[:len(nodes)] for key in some]).keys()
     shared = [doubt for doubt, some in zip(doubts, keys[len(nodes):], strict=True) if not own.isdisjoint(culled(graph, some))]
     if len(shared) < len(doubts):  # another scan of the file may divide it elsewhere
-        return guarded(leaves, {doubt: doubts[doubt] for doubt in shared})
+        return guarded(leaves, {doubt: doubts[doubt] for doubt in shared}, discards)
     shapes = _pickling.pickled([(_pickling.pickled(Schema(one.lazy, has_divisions=False)),
                                  restoring(one.lazy._frame, for_user=True), *one.shape) for one in natives])
     dasks = convert_legacy_graph({key: task for node in inputs_first(nodes) for key, task in node._layer().items()})
     name = nodes[0]._name if len(nodes) == 1 else f"native-{tokenize([node._name for node in nodes])}"
-    tasks, function = [], portable(run)
+    tasks, function = [], functools.partial(portable(run), log=discards.of_tasks(nodes, list(doubts), len(graphs)))
     for i, (graph, keys) in enumerate(graphs):
         wanted = [(node._name, i) for node in nodes]
-        native = graph, keys[:len(nodes)], [key for some in keys[len(nodes):] for key in some], shapes
+        native = graph, keys[:len(nodes)], keys[len(nodes):], shapes
         tasks.append(Task((name, i), functools.partial(function, native, culled(dasks, wanted), wanted), _data_producer=True))
         tasks += [Task(key, operator.getitem, TaskRef((name, i)), j) for j, key in enumerate(wanted) if len(nodes) > 1]
     return Guarded({task.key: task for task in tasks}, doubts)

@@ -1,7 +1,7 @@
 """The task that _guarded.py makes. A worker can run it without importing cdask's dataframes, which takes half a second."""
 from __future__ import annotations
 
-import contextlib
+import time
 from typing import Any
 
 import dask.core
@@ -10,7 +10,9 @@ from .. import _abi
 from .._conversion._arrow import taken_pandas
 from .._on_dask._dask_memory import keep_warm
 from .._serializing import _pickling
+from ._declined import reason_of
 from ._dtypes import finished
+from ._task_declines import note_decline
 
 
 def converted(pieces: list[Any], schema: bytes, restore: Any, meta: Any, renumbers: bool, *rest: Any) -> Any:
@@ -24,18 +26,25 @@ def converted(pieces: list[Any], schema: bytes, restore: Any, meta: Any, renumbe
     return finished((rows.reset_index(drop=True) if renumbers else rows).compute(scheduler="sync"), meta, renumbers, *rest)
 
 
-def native_parts(tasks: dict[Any, Any], leaves: list[list[Any]], doubts: list[Any], shapes: bytes) -> list[Any] | None:
-    found, *tables = map(list, dask.core.get(tasks, [doubts, *leaves]))
-    if any(_abi.dk_table_nrows(one.value.as_.table) for one in found):
-        return None
+def native_parts(tasks: dict[Any, Any], leaves: list[list[Any]], doubts: list[list[Any]], shapes: bytes) -> list[Any] | int:
+    """Or else the position of the first doubt that is true."""
+    found, tables = ([list(pieces) for pieces in some] for some in dask.core.get(tasks, [doubts, leaves]))
+    for position, pieces in enumerate(found):
+        if any(_abi.dk_table_nrows(one.value.as_.table) for one in pieces):
+            return position
     return [converted(pieces, *shape) for pieces, shape in zip(tables, _pickling.unpickled(shapes), strict=True)]
 
 
-def run(native: tuple[Any, ...], tasks: dict[Any, Any], keys: list[Any]) -> Any:
+def run(native: tuple[Any, ...], tasks: dict[Any, Any], keys: list[Any], log: str | None) -> Any:
     """The partition of one leaf, or a sequence of them."""
     keep_warm()
-    parts = None
-    with contextlib.suppress(Exception):
+    start = time.perf_counter()
+    parts: Any
+    try:
         parts = native_parts(*native)
-    parts = parts or dask.core.get(tasks, keys)
+    except Exception as problem:
+        parts = reason_of(problem)
+    if type(parts) is not list:
+        note_decline(log, (parts, time.perf_counter() - start))
+        parts = dask.core.get(tasks, keys)
     return parts if len(keys) > 1 else parts[0]

@@ -150,6 +150,8 @@ def on_client(report: Report, original: Any, client: Any, collections: Any, *arg
             if plan and entry.is_whole:
                 from ._futures import keep_inputs
                 keep_inputs(frames, made)
+        report.follow(entry, [one for one in made if isinstance(one, sys.modules["distributed"].Future)]
+                      if isinstance(made, list) else ())
     return made if is_list else made[0]
 
 

@@ -1,9 +1,11 @@
 """Hands the topmost native nodes to Dask, in such a way that no error of the engine's reaches the program."""
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import itertools
-from collections.abc import Callable, Container
+import time
+from collections.abc import Callable, Iterator, Set
 from typing import Any
 
 import dask
@@ -14,8 +16,11 @@ from .._for_dask._dask_api import Alias, DataNode
 from .._on_dask._dask_protocol import planned_together
 from .._on_dask._dask_recovery import register_by_dask_client
 from ..dataframe._operations._dask_collections import blocks_of
+from ._declined import reason_of
+from ._discards import Discards
 from ._dtypes import finished
 from ._guarded import file_source_of, guarded
+from ._report import Entry
 from ._schedulers import Place
 from ._translator import Doubt, Native, class_of, inputs_first
 
@@ -39,10 +44,11 @@ def dry_run(lazy: Any) -> Any:
 
 
 class Handover:
-    """One attempt. It runs no function of the program's and writes nothing, so Dask can take over if it fails."""
+    """One attempt. It runs only pure functions of the program's and writes nothing, so Dask can take over if it fails."""
 
-    def __init__(self, place: Place, confirmed: Container[Doubt]) -> None:
+    def __init__(self, place: Place, confirmed: Set[Doubt], entry: Entry) -> None:
         self.place, self.confirmed = place, confirmed
+        self.discards = Discards(entry, place.client, confirmed)
         self.true_doubts: list[Doubt] = []  # if there are any, the rest is void
         self.values: dict[str, Any] = {}  # of the leaves that have been computed at once
         self.tasks: dict[Any, Any] = {}  # which give the leaves' partitions under the keys of Dask's own
@@ -54,17 +60,31 @@ class Handover:
     def compute(self, *lazies: Any) -> Any:
         return compute(*lazies, **self.place.options)
 
+    @contextlib.contextmanager
+    def reported(self, leaves: Leaves) -> Iterator[None]:
+        """Tells the report if the work of the block is void."""
+        start = time.perf_counter()
+        try:
+            yield
+        except Exception as problem:
+            self.discards.note(reason_of(problem), time.perf_counter() - start)
+            raise
+        if self.true_doubts:
+            self.discards.note_doubt([node for node, _ in leaves], self.true_doubts[0], time.perf_counter() - start)
+
     def results(self, leaves: Leaves, by_dask: Callable[..., Any] | None) -> None:
         """Computes whole results, in the same pass as their doubts. `by_dask` runs them on Dask's scheduler."""
         doubts = self.doubts_of(leaves)
-        found = (by_dask or self.compute)(*(mask.any() for mask in doubts.values()), *(one.lazy for _, one in leaves))
-        self.take(doubts, leaves, found)
+        with self.reported(leaves):
+            found = (by_dask or self.compute)(*(mask.any() for mask in doubts.values()), *(one.lazy for _, one in leaves))
+            self.take(doubts, leaves, found)
 
     def partitions(self, leaves: Leaves, needs_exact_meta: bool) -> None:
         """A leaf that cannot be guarded is computed now."""
         if self.place.client is not None:
             register_by_dask_client(self.place.client)
-        self.compute_ahead(*self.guard(leaves, needs_exact_meta))
+        with self.reported(leaves):
+            self.compute_ahead(*self.guard(leaves, needs_exact_meta))
 
     def compute_ahead(self, others: Leaves, doubts: dict[Doubt, Any]) -> None:
         """Rows are kept if their leaf holds them all anyway or is one column of numbers, and spill."""
@@ -98,7 +118,7 @@ class Handover:
         others, doubts, checked = groups.pop(None, []), self.doubts_of(leaves), dict[Doubt, Any]()
         for group in groups.values():
             own = self.doubts_of(group)
-            if made := guarded(group, {} if needs_exact_meta and not keeps_dtypes(group, own) else own):
+            if made := guarded(group, {} if needs_exact_meta and not keeps_dtypes(group, own) else own, self.discards):
                 self.tasks |= made.tasks
                 checked |= made.doubts
             else:

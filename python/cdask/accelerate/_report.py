@@ -9,7 +9,7 @@ import sys
 import sysconfig
 import time
 import traceback
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from . import _timing
@@ -40,7 +40,8 @@ def need_at_all(condition: Any, otherwise: str, subject: str = "acceleration") -
 
 @dataclasses.dataclass
 class Entry:
-    """One computation. `native` has the names of its native steps, and `reasons` says why others were left to Dask."""
+    """One computation. `native` has the names of its native steps, and `reasons` says why others were left to Dask.
+    `discarded` has the cause and the seconds of each native pass whose result was not used."""
 
     verb: str
     native: list[str] = dataclasses.field(default_factory=list)
@@ -49,6 +50,7 @@ class Entry:
     uses_own_scheduler: bool = False
     has_array_steps: bool = False  # on Dask's scheduler
     is_shown: bool = False
+    discarded: list[tuple[str, float]] = dataclasses.field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.start = time.perf_counter()
@@ -56,6 +58,7 @@ class Entry:
         self.causes: dict[Any, str] = {}  # by the name or prefix of a task: NATIVE, or the reason why Dask runs it
         self.task_seconds: _timing.Seconds = {}
         self.timers = contextlib.ExitStack()
+        self.late_logs: list[Callable[[], None]] = []  # each adds what the tasks of a client.compute() have noted so far
 
     @property
     def route(self) -> str:
@@ -105,6 +108,10 @@ def line_of_user() -> str:
     return f"{os.path.basename(frames[0].f_code.co_filename)}:{frames[0].f_lineno}" if frames else "Dask"
 
 
+def discarded_lines(discarded: Iterable[tuple[str, float]]) -> list[str]:
+    return [f"  discarded: {spent:.3f} s of native work: {cause}" for cause, spent in discarded]
+
+
 class Report:
     def __init__(self, is_shown: bool, compares: bool) -> None:
         self.is_shown, self.compares = is_shown, compares
@@ -122,6 +129,20 @@ class Report:
             if self.is_shown:
                 self.show(entry, time.perf_counter() - entry.start)
 
+    def follow(self, entry: Entry, futures: Iterable[Any]) -> None:
+        """Shows the native work that the cluster discards after client.compute() has returned."""
+        def show_new(_: Any) -> None:
+            count = len(entry.discarded)
+            with contextlib.suppress(Exception):  # the client may be closed
+                for take in entry.late_logs:
+                    take()
+            if new := entry.discarded[count:]:
+                say("\n".join([f"cdask: {line}: {entry.verb} has ended", *discarded_lines(new)]))
+
+        line = line_of_user() if entry.late_logs else None
+        for future in futures if line else ():
+            future.add_done_callback(show_new)
+
     def show(self, entry: Entry, seconds: float) -> None:
         lines = [f"cdask: {line_of_user()}: {entry.verb}, {seconds:.3f} s, {entry.route}"]
         costs = entry.costs(rest := seconds - sum(entry.parts.values()))
@@ -131,6 +152,7 @@ class Report:
             lines.append(f"  time: {', '.join(f'{part} {spent:.3f} s' for part, spent in parts.items() if spent > 0)}")
         if entry.native:
             lines.append(f"  native: {', '.join(dict.fromkeys(entry.native))}")
+        lines += discarded_lines(entry.discarded)
         for reason in sorted(dict.fromkeys(entry.reasons), key=lambda reason: -costs.get(reason, 0.0)):
             lines.append(f"  in Dask: {reason}" + (f"\n    costs {costs[reason]:.3f} s" if reason in costs else ""))
         say("\n".join(lines))

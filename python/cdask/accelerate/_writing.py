@@ -17,7 +17,7 @@ from ._encoding import encoded_csv, fits_csv, fits_parquet, write_parquet
 from ._nodes import from_tasks
 from ._portable import portable
 from ._report import Entry
-from ._task_declines import open_log
+from ._task_declines import writer_log
 from ._translator import class_of
 
 CSV_OPTIONS = {"index", "header", "index_label", "columns", "sep", "na_rep"}
@@ -43,7 +43,7 @@ def check_csv(df: Any, arguments: dict[str, Any]) -> None:
 def with_csv_encoder(df: Any, options: dict[str, Any], entry: Entry, client: Any) -> Any:
     """What Dask's to_csv() gets instead of `df`."""
     df, name = df.optimize().optimize(), f"encode-csv-{uuid.uuid4().hex}"  # as often as to_csv() does
-    encode = portable(functools.partial(encoded_csv, options=options, log=open_log(entry, "to_csv", client)))
+    encode = portable(functools.partial(encoded_csv, options=options, log=writer_log(entry, "to_csv", client)))
     tasks = {(name, i): Task((name, i), encode, TaskRef(key)) for i, key in enumerate(df.__dask_keys__())}
     return new_collection(from_tasks({**df.__dask_graph__(), **tasks}, df._meta, df.divisions, list(tasks), f"all-{name}"))
 
@@ -59,7 +59,7 @@ def with_parquet_encoder(node: Any, entry: Entry, client: Any) -> Any:
     need(size is None or type(size) is int and size > 0, "the option row_group_size")
     need(set(node.partition_on) < set(node.frame.columns if schema is None else schema.names), "it has only keys")
     need(all(fits_parquet(field) for field in schema or () if field.name not in node.partition_on), "pyarrow stores these types")
-    log = open_log(entry, "to_parquet", client)
+    log = writer_log(entry, "to_parquet", client)
     engine = types.SimpleNamespace(write_partition=portable(functools.partial(write_parquet, log=log)),
                                    write_metadata=node.engine.write_metadata,
                                    __dask_tokenize__=functools.partial(str, log or __name__))
