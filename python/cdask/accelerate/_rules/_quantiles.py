@@ -7,6 +7,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._support._worker_imports import importing
 from .._declined import need
 from .._translator import Native, Translator, rule, single
 from ._arguments import OTHER_DTYPES
@@ -20,7 +21,8 @@ def percentiles_and_count(percents: Any, part: pd.Series) -> list[float]:
 
 
 def merged(percents: Any, found: pd.Series) -> Any:
-    from dask.array.percentile import merge_percentiles  # importing Dask's arrays takes a while
+    with importing("dask.array.percentile"):  # which takes a while, so only programs that need it do
+        from dask.array.percentile import merge_percentiles
     if found.empty:
         return np.full(len(percents), np.nan)
     parts = [(row[:-1], int(row[-1])) for row in found.to_numpy().reshape(-1, len(percents) + 3)]
