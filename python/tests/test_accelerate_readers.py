@@ -10,6 +10,8 @@ dd = pytest.importorskip("dask.dataframe")
 
 from accelerated import accelerated, assert_same, computed  # noqa: E402
 
+from cdask._on_dask import _dask_worker  # noqa: E402
+
 SEEDS = range(int(os.environ.get("READER_SEEDS", "16")))
 OPTIONS = [
     {"on_bad_lines": "skip"}, {"on_bad_lines": "warn"}, {"thousands": ","}, {"thousands": ".", "decimal": ",", "sep": ";"},
@@ -210,3 +212,21 @@ def test_sparse_strings_that_resemble_numbers_are_native(tmp_path, cell):
 def test_categories_of_numbers_are_declined_without_a_pass(tmp_path):
     (tmp_path / "a.csv").write_text("n,k\n1,7\n")
     assert not compared(lambda: dd.read_csv(tmp_path / "a.csv", dtype={"k": "category"})).discarded
+
+
+@pytest.mark.parametrize("kind", ["csv", "json"])
+def test_the_checks_of_a_block_do_not_grow_with_its_columns(tmp_path, monkeypatch, kind):
+    calls, enter = [], _dask_worker.VERBS["run_bundle"]
+    monkeypatch.setitem(_dask_worker.VERBS, "run_bundle", lambda *args: calls.append(1) or enter(*args))
+
+    def tasks_for(ncolumns):
+        for i, value in enumerate(["a", None] if kind == "csv" else [0.5, 1.5]):
+            rows = pd.DataFrame({f"c{j}": [value] for j in range(ncolumns)})
+            (tmp_path / f"{i}.txt").write_text(rows.to_csv() if kind == "csv" else rows.to_json(orient="records", lines=True))
+        calls.clear()
+        with accelerated() as entries:
+            getattr(dd, f"read_{kind}")(tmp_path / "*.txt").map_partitions(len).compute(scheduler="sync")
+        assert entries[-1].native and not entries[-1].discarded
+        return len(calls)
+
+    assert tasks_for(8) == tasks_for(2) > 0

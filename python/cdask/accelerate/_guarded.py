@@ -17,8 +17,9 @@ from .._for_dask._dask_api import Task, TaskRef, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled, joint_graphs
 from .._on_dask._dask_protocol import expression_of
 from .._serializing import _pickling
-from ..dataframe._calls._same_rows import columns_of
+from ..dataframe._calls._same_rows import columns_of, have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
+from ..dataframe._translation._conditions import native as native_call
 from . import _rules
 from ._discards import Discards
 from ._guarded_task import run
@@ -40,9 +41,23 @@ def file_source_of(node: Any) -> Any:
     return source if is_blockwise and not others and RULES[class_of(source)][1] else None
 
 
-def true_rows(mask: Any) -> Any:
-    mask = functools.reduce(operator.or_, columns_of(mask))
-    return mask[mask]
+def by_rows(doubts: dict[Doubt, Any]) -> list[list[Doubt]]:
+    """Those of the same rows are checked together, since each result costs a task for each partition."""
+    groups: list[list[Doubt]] = []
+    for doubt, mask in doubts.items():
+        if (group := next((one for one in groups if not have_other_rows(doubts[one[0]], mask)), None)) is None:
+            groups.append(group := [])
+        group.append(doubt)
+    return groups
+
+
+def true_rows(group: list[Doubt], doubts: dict[Doubt, Any]) -> Any:
+    """For each row in which one of the group is true, the position of the first such one among the `doubts`."""
+    positions: Any = -1
+    for position, (doubt, mask) in reversed(list(enumerate(doubts.items()))):
+        if doubt in group:
+            positions = native_call("case", functools.reduce(operator.or_, columns_of(mask)), position, positions)
+    return positions[positions >= 0]
 
 
 def native_graphs(lazies: list[Any], bounds: tuple[int, ...]) -> list[tuple[dict[Any, Any], list[list[Any]]]] | None:
@@ -70,13 +85,15 @@ def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any], disc
         return None
     doubts = {key: mask for key, mask in doubts.items() if any(key in one.doubts for one in natives)
               and isinstance(mask, (FrameBase, SeriesBase)) and mask.npartitions == bounds[-1]}
-    if (graphs := native_graphs([*lazies, *map(true_rows, doubts.values())], bounds)) is None:
+    groups = by_rows(doubts)
+    if (graphs := native_graphs([*lazies, *(true_rows(group, doubts) for group in groups)], bounds)) is None:
         return guarded(leaves, {}, discards) if doubts else None
     graph, keys = graphs[0]
     own = culled(graph, [key for some in keys[:len(nodes)] for key in some]).keys()
-    shared = [doubt for doubt, some in zip(doubts, keys[len(nodes):], strict=True) if not own.isdisjoint(culled(graph, some))]
+    shared = {doubt for group, some in zip(groups, keys[len(nodes):], strict=True) if not own.isdisjoint(culled(graph, some))
+              for doubt in group}
     if len(shared) < len(doubts):  # another scan of the file may divide it elsewhere
-        return guarded(leaves, {doubt: doubts[doubt] for doubt in shared}, discards)
+        return guarded(leaves, {doubt: mask for doubt, mask in doubts.items() if doubt in shared}, discards)
     shapes = _pickling.pickled([(_pickling.pickled(Schema(one.lazy, has_divisions=False)),
                                  restoring(one.lazy._frame, for_user=True), *one.shape) for one in natives])
     dasks = convert_legacy_graph({key: task for node in inputs_first(nodes) for key, task in node._layer().items()})
@@ -84,7 +101,7 @@ def guarded(leaves: Sequence[tuple[Any, Native]], doubts: dict[Doubt, Any], disc
     tasks, function = [], functools.partial(portable(run), log=discards.of_tasks(nodes, list(doubts), len(graphs)))
     for i, (graph, keys) in enumerate(graphs):
         wanted = [(node._name, i) for node in nodes]
-        native = graph, keys[:len(nodes)], keys[len(nodes):], shapes
+        native = graph, keys[:len(nodes)], [key for some in keys[len(nodes):] for key in some], shapes
         tasks.append(Task((name, i), functools.partial(function, native, culled(dasks, wanted), wanted), _data_producer=True))
         tasks += [Task(key, operator.getitem, TaskRef((name, i)), j) for j, key in enumerate(wanted) if len(nodes) > 1]
     return Guarded({task.key: task for task in tasks}, doubts)

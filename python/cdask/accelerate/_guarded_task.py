@@ -26,12 +26,11 @@ def converted(pieces: list[Any], schema: bytes, restore: Any, meta: Any, renumbe
     return finished((rows.reset_index(drop=True) if renumbers else rows).compute(scheduler="sync"), meta, renumbers, *rest)
 
 
-def native_parts(tasks: dict[Any, Any], leaves: list[list[Any]], doubts: list[list[Any]], shapes: bytes) -> list[Any] | int:
+def native_parts(tasks: dict[Any, Any], leaves: list[list[Any]], doubts: list[Any], shapes: bytes) -> list[Any] | int:
     """Or else the position of the first doubt that is true."""
-    found, tables = ([list(pieces) for pieces in some] for some in dask.core.get(tasks, [doubts, leaves]))
-    for position, pieces in enumerate(found):
-        if any(_abi.dk_table_nrows(one.value.as_.table) for one in pieces):
-            return position
+    found, *tables = map(list, dask.core.get(tasks, [doubts, *leaves]))
+    if true := [table for one in found if _abi.dk_table_nrows(table := one.value.as_.table)]:
+        return min(int(taken_pandas(_abi.dk_table_ref(table)).to_numpy().min()) for table in true)
     return [converted(pieces, *shape) for pieces, shape in zip(tables, _pickling.unpickled(shapes), strict=True)]
 
 

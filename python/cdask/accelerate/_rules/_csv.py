@@ -27,10 +27,15 @@ EXACT_DIGITS = 15
 MINUS_ZERO = "pandas drops the sign of -0 among integers"
 
 
-def are_all_literals(pattern: str, strings: pd.Series) -> bool:
+def are_all_literals(pattern: str, cells: Any) -> bool:
     """Mostly one of the first strings is none."""
-    return (len(strings) > 0 and all(re.match(pattern, one, re.IGNORECASE) for one in strings.iloc[:FEW_ROWS].tolist())
-            and bool(strings.drop_duplicates().str.match(pattern, case=False).all()))
+    first = np.flatnonzero(~cells.isna())[:FEW_ROWS]
+    return (len(first) > 0 and all(re.match(pattern, cells[i], re.IGNORECASE) for i in first)
+            and bool(pd.Series(cells.unique()).str.match(pattern, case=False, na=True).all()))
+
+
+def has_column_of_literals(pattern: str, part: pd.DataFrame) -> bool:
+    return any(are_all_literals(pattern, column.array) for _, column in part.items())
 
 
 def with_zeros_of_pandas(translator: Translator, floats: Any, strings: Any, options: dict[str, Any], drops_sign: bool) -> Any:
@@ -102,7 +107,7 @@ def read_blocks(translator: Translator, node: Any, wanted: Sequence[int]) -> Nat
     check_lines(translator, files, options, given.get("engine"))
     if given.get("on_bad_lines") == "warn" and not translator.doubts:  # so that a bad line is found before Dask's tasks start
         translator.occurs(lazy[stored[0]].astype(STR).str.len() < 0)
-    literal = literal_pattern(options)
+    literal, strings = literal_pattern(options), []
     for label, dtype in zip(labels, dtypes_of(meta), strict=True):
         if has_unknown_categories(dtype):  # pandas infers the type of each block's categories
             need(label not in proven and not translator.occurs(lazy[label].str.match(literal, case=False, na=False)),
@@ -114,8 +119,10 @@ def read_blocks(translator: Translator, node: Any, wanted: Sequence[int]) -> Nat
             lazy[label] = parsed_times(translator, lazy[label], form or guessed_format(lazy[label], dayfirst), bounds,
                                        is_guessed=not form, dayfirst=dayfirst, has_dates=label not in unsure)
         elif dtype.kind == "O" and label in unsure:
-            is_literal = summaries(lazy[label].dropna(), bounds, functools.partial(are_all_literals, literal), "bool")
-            need(not translator.occurs(is_literal), "pandas reads the strings of a block as numbers or bools")
+            strings.append(label)
+    if strings:  # in one summary, since each costs a Python call for each block
+        has_literals = summaries(lazy[strings], bounds, functools.partial(has_column_of_literals, literal), "bool")
+        need(not translator.occurs(has_literals), "pandas reads the strings of a block as numbers or bools")
     integers = [label for label in labels if label in unsure and sample[label].dtype == np.float64]
     if integers and translator.occurs(1 / lazy[integers] == -np.inf):  # last, since its further doubts would renumber others
         written, _ = files.partitions(read(dtype=dict.fromkeys(stored, STR)))

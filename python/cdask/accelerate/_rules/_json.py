@@ -23,7 +23,7 @@ from .._dtypes import check_source
 from .._translator import Index, Native, Translator, class_of, rule
 from ._arguments import need_defaults
 from ._csv_options import without_defaults
-from ._each_partition import partitions_without
+from ._each_partition import summaries
 from ._files import selected
 from ._text_files import Block, Files, check_cells, json_calls
 
@@ -44,6 +44,10 @@ def inexact_floats(translator: Translator, written: Any) -> Any:
     floats = made_of("parse_ujson_float", written, [])
     need(not translator.occurs(floats.isna() & written.notna()), "a column of floats has other values")
     return floats
+
+
+def has_false_column(masks: pd.DataFrame) -> bool:
+    return len(masks) > 0 and not masks.to_numpy(bool).any(axis=0).all()
 
 
 def blocks_of(node: Any, calls: Sequence[Any]) -> tuple[list[Block], dict[str, Any]]:
@@ -117,7 +121,8 @@ def read_json(translator: Translator, node: Any) -> Native:
     check_quotes(translator, files, inexact, strings)
     check_surrogates(translator, files, [lazy[label] for label in strings])
     lazy = lazy._assigned({label: inexact_floats(translator, lazy[label]) for label in inexact})
-    for label in floats:
-        has_fraction = lazy[label] - lazy[label].round() != 0
-        need(not translator.occurs(partitions_without(has_fraction, bounds)), "pandas makes integers of a block's floats")
+    if floats:  # in one summary, since each costs a Python call for each block
+        has_fraction = lazy[floats] - lazy[floats].round() != 0
+        need(not translator.occurs(summaries(has_fraction, bounds, has_false_column, "bool")),
+             "pandas makes integers of a block's floats")
     return Native(lazy, bounds, Index.SAME if bounds else Index.OTHER, meta=meta)
