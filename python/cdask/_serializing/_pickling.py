@@ -16,6 +16,7 @@ import cloudpickle
 
 from .._support import _patches
 from .._support._forked import guarded, is_forked
+from .._support._worker_imports import importing
 
 # No fork happens while a thread is inside cloudpickle's table of classes: the new process would wait for it for ever.
 if (_table := _patches.find(_patches.CLASS_LOCK)) is not _patches.MISSING:
@@ -122,22 +123,31 @@ def _import_parents(module: str) -> None:
             importlib.import_module(".".join(names[:end]))
 
 
+def _subimport(module: str) -> Any:
+    """For a module that a function refers to."""
+    with importing(module):
+        return importlib.import_module(module)
+
+
 class Unpickler(pickle.Unpickler):
     """Imports in one thread at a time. Threads that enter a package by different modules at once see it half imported."""
 
     def find_class(self, module, name):
+        if name == "subimport" and module.startswith("cloudpickle"):
+            return _subimport
         if module in _imported:
             return super().find_class(module, name)
-        lock = _importing
-        is_locked = lock.acquire(timeout=IMPORT_WAIT)
-        try:
-            _import_parents(module)
-            found = super().find_class(module, name)
-            _imported.add(module)
-            return found
-        finally:
-            if is_locked:
-                lock.release()
+        with importing(module):
+            lock = _importing
+            is_locked = lock.acquire(timeout=IMPORT_WAIT)
+            try:
+                _import_parents(module)
+                found = super().find_class(module, name)
+                _imported.add(module)
+                return found
+            finally:
+                if is_locked:
+                    lock.release()
 
 
 def unpickled(data, buffers=None):

@@ -83,7 +83,7 @@ class Plan:
         self.may_skip_optimizer = _rules.may_skip_optimizer(nodes)
         self.writes = any(class_of(node).startswith("io.parquet.ToParquet") for node in nodes)
         self.confirmed: set[Doubt] = set()
-        self.handover = Handover(place, self.confirmed)
+        self.handover = Handover(place, self.confirmed, entry)
         self.native_roots: list[Native | None] = []
         self.has_failed = False
         try:
@@ -138,7 +138,7 @@ class Plan:
         def hand_over(leaves: Leaves) -> None:
             if by_dask is None:
                 from ._futures import future_tasks  # which needs distributed
-                self.handover.tasks = future_tasks(leaves)
+                self.handover.tasks = future_tasks(leaves, self.handover.discards)
             else:
                 self.handover.results(leaves, by_dask if self.place.needs_graph else None)
 
@@ -215,7 +215,7 @@ class Plan:
                     return leaves
                 # The doubts of later nodes rest on a wrong answer.
                 self.confirmed.update(doubt for doubt in true if doubt.node == true[0].node)
-            self.handover = Handover(self.place, self.confirmed)
+            self.handover = Handover(self.place, self.confirmed, self.entry)
         return []
 
     def collection(self, tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:

@@ -72,14 +72,17 @@ def blocksize_of(blocks: Sequence[Block]) -> int | None:
     return min(((one.offset + (one.length or 0)) // counts[one.file.path] for one in ends), default=None)
 
 
-def check_quotes(translator: Translator, files: Files, floats: list[str], strings: list[str]) -> None:
-    """The engine gives a value as it is written, without telling whether it had quotes."""
+def check_quotes(translator: Translator, files: Files, floats: list[str], strings: list[str], times: list[str]) -> None:
+    """The engine gives a value as it is written, without telling whether it had quotes. Unless a date begins with the year,
+    pandas may take another number for the day, or another century."""
     def keys(labels: list[str]) -> str:
         spellings = {json.dumps(label, ensure_ascii=is_ascii) for label in labels for is_ascii in (False, True)}
         return "|".join(sorted(map(re.escape, spellings | {one.replace("/", r"\/") for one in spellings})))
 
-    if odd := [rf"(?:{keys(labels)})\s*:\s*{start}" for labels, start in ((floats, '"'), (strings, r'[^"nN\s]')) if labels]:
-        need(not translator.occurs(files.lines().str.contains("|".join(odd))), "a column has both strings and other values")
+    starts = (floats, '"'), (strings, r'[^"nN\s]'), (times, r'"\d{0,3}[^\d"]')
+    if odd := [rf"(?:{keys(labels)})\s*:\s*{start}" for labels, start in starts if labels]:
+        need(not translator.occurs(files.lines().str.contains("|".join(odd))),
+             "a column has both strings and other values, or dates that do not begin with the year")
 
 
 def check_surrogates(translator: Translator, files: Files, columns: list[Any]) -> None:
@@ -118,7 +121,7 @@ def read_json(translator: Translator, node: Any) -> Native:
     lazy, bounds = files.partitions(opened(files, blocksize_of(blocks), dtypes, node.columns))
 
     check_cells(translator, lazy := selected(lazy, meta))
-    check_quotes(translator, files, inexact, strings)
+    check_quotes(translator, files, inexact, strings, times)
     check_surrogates(translator, files, [lazy[label] for label in strings])
     lazy = lazy._assigned({label: inexact_floats(translator, lazy[label]) for label in inexact})
     if floats:  # in one summary, since each costs a Python call for each block
