@@ -6,7 +6,8 @@ from typing import Any
 
 from dask.base import tokenize
 from dask.dataframe.dask_expr._expr import Expr
-from dask.dataframe.dask_expr._reductions import Reduction
+from dask.dataframe.dask_expr._groupby import GroupbyAggregation
+from dask.dataframe.dask_expr._repartition import Repartition
 from dask.dataframe.dask_expr.io import FromGraph
 
 from .._for_dask._dask_api import Alias
@@ -31,31 +32,56 @@ class PartitionNumbers(Expr):  # type: ignore[misc]
         return self.frame.divisions
 
 
-class Aggregated(Expr):  # type: ignore[misc]
-    """Hides a native aggregation with one partition from Dask, which would lower it to steps for each partition of its input."""
+class PartitionsOf(Expr):  # type: ignore[misc]
+    """Tells the rule of an aggregation that Dask's tasks take its partitions. It is only translated, and has no rule."""
 
-    _parameters = ["hidden", "is_lowered"]  # noqa: RUF012
+    _parameters = ["frame"]  # noqa: RUF012
+
+
+class Aggregated(Expr):  # type: ignore[misc]
+    """Hides a native aggregation from Dask, which would lower it to steps for each partition of its input.
+
+    Dask shuffles the groups to `count` partitions, and may merge these. `stage` is what Dask would have in the aggregation's
+    place after as many rounds of lowering, or None once that is no aggregation."""
+
+    _parameters = ["hidden", "count"]  # noqa: RUF012
 
     @classmethod
-    def of(cls, node: Any, is_lowered: bool = False) -> Aggregated:
-        return cls((node,), is_lowered, _determ_token=tokenize("hidden", node._name, is_lowered))
+    def of(cls, node: Any, stage: Any, count: int) -> Aggregated:
+        return cls((node, stage), count, _determ_token=tokenize("hidden", node._name, getattr(stage, "_name", None), count))
 
     @property
     def node(self) -> Any:
         return self.operands[0][0]
 
     @property
+    def stage(self) -> Any:
+        return self.operands[0][1]
+
+    @property
     def _meta(self) -> Any:
         return self.node._meta
 
-    def _divisions(self) -> Any:
-        """Those of Dask's reductions beside it, which are their column labels until they are lowered."""
-        return (None, None) if self.is_lowered or not isinstance(self.node, Reduction) else self.node.divisions
+    @property
+    def unique_partition_mapping_columns_from_shuffle(self) -> Any:
+        """A later join or aggregation by these keys does not shuffle again, if it is lowered early enough to see them."""
+        return set() if self.stage is None else self.stage.unique_partition_mapping_columns_from_shuffle
 
-    def _lower(self) -> Aggregated | None:
-        return self.of(self.node, is_lowered=True) if self.known_divisions else None
+    def _divisions(self) -> Any:
+        """Those of Dask's reductions are their column labels until they are lowered."""
+        return (None,) * (self.operand("count") + 1) if self.stage is None else self.stage.divisions
+
+    def _lower(self) -> Any:
+        if self.stage is None:
+            return None
+        if isinstance(self.stage, GroupbyAggregation):
+            return self.of(self.node, self.stage._lower(), self.operand("count"))
+        shuffled = self.of(self.node, None, self.operand("count"))
+        return Repartition(shuffled, self.npartitions) if self.npartitions < shuffled.npartitions else shuffled
 
     def _layer(self) -> dict[Any, Any]:
-        """Dask's own tasks, in case the data turn out to need them."""
-        lowered, key = self.node.lower_completely().simplify(), (self._name, 0)
-        return {**lowered.__dask_graph__(), key: Alias(key, (lowered._name, 0))}
+        """Dask's own tasks, in case the engine fails."""
+        is_merged = self.node.npartitions < self.npartitions
+        node = self.node.substitute_parameters({"split_out": self.npartitions}) if is_merged else self.node
+        lowered, keys = node.lower_completely().simplify(), self.__dask_keys__()
+        return {**lowered.__dask_graph__(), **{key: Alias(key, (lowered._name, key[1])) for key in keys}}

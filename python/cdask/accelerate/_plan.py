@@ -3,18 +3,16 @@ from __future__ import annotations
 
 import dataclasses
 import uuid
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from typing import Any
 
 import dask
 from dask._expr import _ExprSequence
 from dask.dataframe.dask_expr import new_collection
 from dask.dataframe.dask_expr._expr import Blockwise
-from dask.dataframe.dask_expr._reductions import ApplyConcatApply
-from dask.dataframe.dask_expr._shuffle import BaseSetIndexSortValues
 from dask.utils import M, key_split
 
-from .._for_dask._dask_api import Expr, FinalizeCompute, convert_legacy_graph
+from .._for_dask._dask_api import FinalizeCompute, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled
 from . import _rules
 from ._declined import Declined, reason_of
@@ -37,31 +35,11 @@ def has_dasks_partitions(native: Native | None) -> bool:
                 and native.levels is not Levels.OTHER and (native.is_single or not native.has_mixed_dtypes))
 
 
-def with_hidden_aggregations(roots: Sequence[Any], translator: Translator) -> list[Any]:
-    def is_hidden(node: Any) -> bool:
-        native = translator.natives.get(node._name)
-        return bool(isinstance(node, ApplyConcatApply) and native and native.is_exact and native.pays and native.is_single)
-
-    # Dask seeds and caches the divisions of a sort by the name of its input, which therefore must not change.
-    nodes = list(inputs_first(roots, is_hidden))
-    sorts = [node for node in nodes if class_of(node) == "_quantiles.RepartitionQuantiles"
-             or isinstance(node, BaseSetIndexSortValues) and node._npartitions_input > 1]
-    kept = {node._name for node in inputs_first(sorts)}
-    made: dict[str, Any] = {}
-    for node in nodes:
-        if node._name in kept:
-            continue
-        if is_hidden(node):
-            made[node._name] = Aggregated.of(node)
-        elif any(one._name in made for one in node.dependencies()):
-            made[node._name] = type(node)(*(made.get(one._name, one) if isinstance(one, Expr) else one for one in node.operands))
-    return [made.get(root._name, root) for root in roots]
-
-
 def partly_needed(roots: Sequence[Any]) -> set[str]:
     """The nodes of which Dask may compute only some partitions, as for head(). Their doubts would read them all."""
     return {node._name for node in inputs_first([one for one in inputs_first(roots) if class_of(one) == "_expr.Partitions"],
-                                                lambda node: class_of(node).startswith(("_shuffle.", "_reductions.")))}
+                                                lambda node: class_of(node).startswith(("_shuffle.", "_reductions.")))
+            if type(node) is not Aggregated}
 
 
 def as_needed(translator: Translator, node: Any) -> Native:
@@ -151,13 +129,14 @@ class Plan:
         from ._futures import result_key
         return [self.collection(self.handover.tasks, root, (None, None), [result_key(root)]) for root in roots]
 
-    def mixed(self, roots: Sequence[Any], logical: Translator | None = None) -> Sequence[Any]:
-        """Dask's own tasks, of which the first steps are replaced by native ones."""
-        if logical is None and any(isinstance(node, ApplyConcatApply) for node in inputs_first(roots)):
+    def mixed(self, roots: Sequence[Any], logical: Translator | None = None, declined: Collection[str] = ()) -> Sequence[Any]:
+        """Dask's own tasks, of which the first steps are replaced by native ones. Dask lowers the `declined` aggregations."""
+        if logical is None and any(map(_rules.is_aggregation, inputs_first(roots))):
             logical = Translator(roots, self.confirmed, True)
-        hidden = roots if self.has_failed or logical is None else with_hidden_aggregations(roots, logical)
+        hidden = roots if self.has_failed or logical is None else _rules.with_hidden_aggregations(roots, logical, declined)
         roots = (lowering := Lowering(roots, hidden)).roots
         partial = partly_needed(roots)
+        lacking: set[str] = set()  # the hidden aggregations whose partitions the engine does not give after all
 
         def choose(translator: Translator) -> Leaves:
             def is_leaf(node: Any) -> bool:
@@ -166,11 +145,16 @@ class Plan:
                             and len(native.bounds or ()) == node.npartitions + 1
                             and (node._name not in partial
                                  or not native.doubts and (node.npartitions == 1 or file_source_of(node) is not None)))
-            return [(node, as_needed(translator, node)) for node in inputs_first(roots, is_leaf) if is_leaf(node)]
+            nodes = list(inputs_first(roots, is_leaf))
+            lacking.update(node.node._name for node in nodes
+                           if type(node) is Aggregated and not is_leaf(node) and node.node._name not in declined)
+            return [] if lacking else [(node, as_needed(translator, node)) for node in nodes if is_leaf(node)]
 
         # Nobody can look at the dtypes of the partitions on a cluster.
         needs_exact_meta = self.place.client is not None and self.entry.verb == "persist"
         leaves = self.settle(roots, True, choose, lambda leaves: self.handover.partitions(leaves, needs_exact_meta))
+        if lacking:
+            return self.mixed(lowering.logical, None, {*declined, *lacking})
         natives = {node._name: native for node, native in leaves}
         self.native_roots = [natives.get(root._name) for root in roots]
         self.entry.is_whole = all(encoded_input(root)._name in natives for root in roots)

@@ -1,7 +1,6 @@
 """Reductions, distinct values and aggregations of groups."""
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Callable
 from typing import Any
 
@@ -14,9 +13,8 @@ from ..._support._pandas_versions import IS_PANDAS_2
 from ...dataframe import Series
 from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._expression._index_levels import levels_of
-from .._declined import Declined, need
+from .._declined import need
 from .._dtypes import Levels, dtypes_of, index_dtypes, kind_of
-from .._nodes import Aggregated
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import OTHER_INDEX
@@ -43,15 +41,6 @@ KINDS = {"sum": "biuf", "mean": "biuf", "var": "if", "std": "if", "median": "if"
          "all": "b", "count": ANY, "size": ANY, "nunique": "biufsMm", "first": "biufsMm", "last": "biufsMm"}
 # Dask keeps groups in the order in which they appear. All but these first sort the groups of each partition.
 IN_ORDER_OF_ROWS = ("GroupbyAggregation", "NUnique")
-
-
-@rule(Aggregated.__module__, "Aggregated")
-def hidden(translator: Translator, node: Any) -> Native:
-    """The steps that follow have few rows, and gain nothing."""
-    made = Translator([node.node], translator.confirmed, True).natives.get(node.node._name)
-    if made is None:
-        raise Declined
-    return dataclasses.replace(made, bounds=single(made.lazy), pays=False)
 
 
 @rule("_reductions", "Sum Mean Var Min Max Any All Count")
@@ -242,8 +231,9 @@ def aggregated(translator: Translator, node: Any, aggregate: Callable[[Translato
         lazy, meta = with_dasks_integers(translator, lazy, translator.meta())
         return Native(lazy, merged_bounds(bounds, node.frame, node.npartitions), meta=meta, levels=Levels.SORTED)
     lazy = aggregate(translator, node, rows)
-    lazy, meta = with_dasks_integers(translator, lazy, translator.meta())
-    facts = {} if knows_order(translator, node, rows) else {"order": Order.OTHER}
+    lazy, meta = with_dasks_integers(translator, lazy, narrow := translator.meta())
+    facts: dict[str, Any] = {} if knows_order(translator, node, rows) else {"order": Order.OTHER}
+    facts["has_mixed_dtypes"] = meta is not narrow and node.npartitions > 1  # pandas widens the sums of each partition by itself
     return by_keys(translator, node, lazy, meta=meta, **facts)
 
 

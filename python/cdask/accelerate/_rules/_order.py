@@ -17,7 +17,7 @@ from ...dataframe._functions import _rowwise
 from ...dataframe._groups._group_labels import named_like
 from .._declined import need
 from .._dtypes import cannot_be_missing, dtypes_of, index_dtypes, kind_of
-from .._nodes import PartitionNumbers
+from .._nodes import PartitionNumbers, PartitionsOf
 from .._translator import Native, Order, Translator, class_of, inputs_first, single
 from ._arguments import listed, options_of
 from ._each_partition import merged_bounds, shuffled_by
@@ -91,6 +91,8 @@ def with_partition_numbers(bounds: tuple[int, ...], lazies: list[Any]) -> list[A
 def shuffle_of(node: Any) -> Any:
     """The step by which Dask sends the node's keys to its partitions, or None."""
     inputs, lowered = {one._name for one in node.dependencies()}, node
+    if class_of(node) == "_groupby.Std":  # which is lowered to a function of the variances
+        lowered = node._lower().frame
     while lowered is not None:
         for one in inputs_first([lowered], lambda one: one._name in inputs):
             if class_of(one) == "_shuffle.RearrangeByColumn" and one._name not in inputs:
@@ -127,6 +129,8 @@ def hashed(keys: pd.DataFrame, count: int, announced: list[Any]) -> pd.Series:
 
 def needs_partitions(translator: Translator, node: Any) -> bool:
     """Whether later steps number, join or group the rows of each partition, and a result shows it."""
+    if any(type(one) is PartitionsOf for one in translator.consumers[node._name]):
+        return True
     later = [one for one in translator.downstream(node, has_own_order) if one is not None]
     return shows_order(translator, node) and (any(map(renumbers, [node, *later]))
                                               or any(isinstance(one, ApplyConcatApply) for one in later))
