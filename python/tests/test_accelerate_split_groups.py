@@ -45,8 +45,7 @@ def boxed(part):
 
 
 def partitions(form, folder):
-    with dask.config.set({"dataframe.convert-string": True}):
-        return [one for [one] in built(form, folder).map_partitions(boxed, meta=(None, object), enforce_metadata=False).compute()]
+    return [one for [one] in built(form, folder).map_partitions(boxed, meta=(None, object), enforce_metadata=False).compute()]
 
 
 def check(form, folder, method="tasks", is_native=True):
@@ -121,6 +120,7 @@ def test_with_the_p2p_shuffle(folder):
 @pytest.mark.parametrize("form", [
     "df.astype({'s': pd.CategoricalDtype(['Cd', 'ab', 'e f', 'g', 'hi', 'zz', 'Öl'])}).groupby('s', observed=False).n.sum()",
     "df.assign(n=(df.n * 12).astype('int8').where(df.k == 3, 0)).groupby('k').n.sum(split_out=3)",  # one partition gets int64
+    "df.k.unique(split_out=2, split_every=2)",  # its row numbers restart within a partition
     "df.merge(df[df.k > 3][['k', 'n']].drop_duplicates('k', split_out=1), on='k', how='left').groupby('k').n_y.max()"])
 def test_dask_aggregates_the_natively_read_rows_if_partitions_would_differ(folder, form):
     assert "read-csv" in check(form, folder, is_native=False)

@@ -127,7 +127,9 @@ def distinct(translator: Translator, node: Any) -> Native:
     made = in_dasks_order(translator, node, lazy, lambda: columns_of(lazy[keys] if lazy.ndim == 2 else lazy),
                           index=rows.with_rows(lazy).index if keeps_index else Index.OTHER, order=rows.order)
     if "ignore_index" not in node._parameters or node.ignore_index:
-        made = made.with_columns(made.lazy.reset_index(drop=True), index=numbering(translator, made))
+        # Dask numbers the partitions of its shuffle before it merges them.
+        is_merged = node.split_every and (shuffle := shuffle_of(node)) is not None and shuffle.npartitions_out > node.npartitions
+        made = made.with_columns(made.lazy.reset_index(drop=True), index=Index.OTHER if is_merged else numbering(translator, made))
         return numbered(translator, node, made)
     return made
 
