@@ -18,6 +18,7 @@ from . import _rules
 from ._declined import Declined, reason_of
 from ._dtypes import Levels
 from ._fusion import fused
+from ._gain import Thrifty, check_cluster_sources
 from ._guarded import file_source_of
 from ._leaves import Handover, Leaves
 from ._nodes import Aggregated, from_tasks
@@ -66,6 +67,10 @@ class Plan:
         self.has_failed = False
         try:
             _rules.check_sources(nodes)
+            if place.client is not None:
+                check_cluster_sources(nodes)
+                if entry.verb == "compute" and not place.needs_graph:
+                    _rules.wait_for_sizes(nodes)
         except Declined as problem:  # a writer is native all the same
             self.give_up(problem)
 
@@ -120,7 +125,7 @@ class Plan:
             else:
                 self.handover.results(leaves, by_dask if self.place.needs_graph else None)
 
-        if not self.settle(roots, is_optimized, choose, hand_over):
+        if not self.settle(lambda: Translator(roots, self.confirmed, is_optimized), choose, hand_over):
             return None
         self.entry.is_whole, self.entry.native = True, _rules.steps_of(roots)
         self.entry.end_planning(self.place.client)
@@ -152,7 +157,8 @@ class Plan:
 
         # Nobody can look at the dtypes of the partitions on a cluster.
         needs_exact_meta = self.place.client is not None and self.entry.verb == "persist"
-        leaves = self.settle(roots, True, choose, lambda leaves: self.handover.partitions(leaves, needs_exact_meta))
+        leaves = self.settle(lambda: Thrifty(roots, self.confirmed, self.place.client is not None), choose,
+                             lambda leaves: self.handover.partitions(leaves, needs_exact_meta))
         if lacking:
             return self.mixed(lowering.logical, None, {*declined, *lacking})
         natives = {node._name: native for node, native in leaves}
@@ -182,11 +188,11 @@ class Plan:
                       [key for root in roots for key in root.__dask_keys__()])
         return [self.collection(tasks, root, root.divisions, root.__dask_keys__()) for root in roots]
 
-    def settle(self, roots: Sequence[Any], is_optimized: bool, choose: Callable[[Translator], Leaves],
+    def settle(self, translate: Callable[[], Translator], choose: Callable[[Translator], Leaves],
                hand_over: Callable[[Leaves], None]) -> Leaves:
         """Translates until the chosen nodes are handed over without a true doubt."""
         while not self.has_failed:
-            self.translator = Translator(roots, self.confirmed, is_optimized)
+            self.translator = translate()
             if not (leaves := choose(self.translator)):
                 break
             try:

@@ -29,11 +29,11 @@ from . import (  # noqa: F401
     _windows,
 )
 from ._hidden import is_aggregation, with_hidden_aggregations
-from ._in_memory import note_persisted
+from ._in_memory import note_persisted, wait_for_sizes
 from ._text_files import is_opaque
 
 __all__ = ["ARGUMENTS", "NO_GAIN", "check_sources", "is_aggregation", "may_skip_optimizer", "note_persisted", "sources_among",
-           "steps_of", "with_hidden_aggregations"]
+           "steps_of", "wait_for_sizes", "with_hidden_aggregations"]
 
 ARGUMENTS = ("_expr._DelayedExpr", "_expr.DelayedsExpr")  # which the rules of their consumers look into
 NO_GAIN = "the rows are in memory, and native steps would not be faster"

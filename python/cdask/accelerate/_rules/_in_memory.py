@@ -15,9 +15,10 @@ from .._declined import need
 from .._dtypes import check_source, dtypes_of
 from .._translator import Index, Native, Translator, rule
 
-CLUSTER_NBYTES_MIN = 4 << 20  # of a partition. One that is still being computed has a negative size
+CLUSTER_NBYTES_MIN = 64 << 20  # of a partition. One that is still being computed has a negative size
 
 _metas: dict[str, Any] = {}  # of the persisted results of native tasks, by their node's name
+_sliced: weakref.WeakValueDictionary[str, Native] = weakref.WeakValueDictionary()  # while a translator has them
 
 
 def note_persisted(node: Any, meta: Any) -> None:
@@ -55,8 +56,11 @@ def tasks_of(node: Any) -> list[Any]:
 
 @rule("io.io", "FromPandas FromPandasDivisions")
 def from_pandas(translator: Translator, node: Any) -> Native:
+    """A plan translates its sources several times, and slicing the rows costs as much as many of Dask's queries."""
     check_source(node._meta)
-    return of_parts([task() for task in tasks_of(node)])
+    if (made := _sliced.get(node._name)) is None:
+        made = _sliced[node._name] = of_parts([task() for task in tasks_of(node)])
+    return made
 
 
 @rule("datasets", "Timeseries")
@@ -65,11 +69,23 @@ def timeseries(translator: Translator, node: Any) -> Native:
     return of_calls([delayed(functools.partial(task))() for task in tasks_of(node)], node._meta)
 
 
+def futures_of(node: Any) -> list[Any]:
+    return [part for key in node.operand("keys") if isinstance(part := node.layer[key], TaskRef)]
+
+
+def wait_for_sizes(nodes: Sequence[Any]) -> None:
+    """For a computation that waits anyway. One partition of each persisted dataframe shows whether native steps pay."""
+    from distributed import wait
+    for node in nodes:
+        if node._name in _metas and (futures := futures_of(node)):
+            wait(futures, return_when="FIRST_COMPLETED")
+
+
 def may_be_large(futures: Sequence[Any]) -> bool:
     """The scheduler is not asked about pending futures: the question can overtake their graph, which has another connection."""
-    if any(future.status == "pending" for future in futures):
+    if not (keys := [future.key for future in futures if future.status != "pending"]):
         return True
-    sizes = futures[0].client.nbytes([future.key for future in futures], summary=False).values()
+    sizes = futures[0].client.nbytes(keys, summary=False).values()
     return bool(min(sizes) < 0 or max(sizes) >= CLUSTER_NBYTES_MIN)
 
 
