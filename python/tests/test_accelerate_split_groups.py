@@ -79,6 +79,8 @@ AGGREGATIONS = [
     "df.groupby('gap', dropna=False).n.sum()",
     "df.groupby(['word', 'gap'], dropna=False).n.agg(['min', 'mean'])",
     "df.groupby('word').n.count()",
+    "df.groupby(['s', 'k']).n.nunique()",
+    "df.groupby(['s', 'k']).agg({'x': 'median'})",
     "df.astype({'s': pd.CategoricalDtype(['Cd', 'ab', 'e f', 'g', 'hi', 'zz', 'Öl'])}).groupby('s', observed=True).n.sum()",
     "df.s.value_counts()",
     "df.k.value_counts(split_out=3)",
@@ -120,6 +122,8 @@ def test_with_the_p2p_shuffle(folder):
 @pytest.mark.parametrize("form", [
     "df.astype({'s': pd.CategoricalDtype(['Cd', 'ab', 'e f', 'g', 'hi', 'zz', 'Öl'])}).groupby('s', observed=False).n.sum()",
     "df.assign(n=(df.n * 12).astype('int8').where(df.k == 3, 0)).groupby('k').n.sum(split_out=3)",  # one partition gets int64
+    "df.groupby(['k', 'gap']).n.nunique(split_out=2)",  # rows with a missing key decide the order of the levels
+    "df.groupby(['word', 'k']).agg({'x': 'median'}, split_out=1)",
     "df.k.unique(split_out=2, split_every=2)",  # its row numbers restart within a partition
     "df.merge(df[df.k > 3][['k', 'n']].drop_duplicates('k', split_out=1), on='k', how='left').groupby('k').n_y.max()"])
 def test_dask_aggregates_the_natively_read_rows_if_partitions_would_differ(folder, form):

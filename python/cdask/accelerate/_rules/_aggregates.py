@@ -15,6 +15,7 @@ from ...dataframe._calls._same_rows import columns_of
 from ...dataframe._expression._index_levels import levels_of
 from .._declined import need
 from .._dtypes import Levels, dtypes_of, index_dtypes, kind_of
+from .._nodes import PartitionsOf
 from .._translator import Index, Native, Order, Translator, class_of, rule, single
 from ._arguments import OTHER_DTYPES, listed, need_defaults, options_of
 from ._columns import OTHER_INDEX
@@ -129,7 +130,8 @@ def distinct(translator: Translator, node: Any) -> Native:
     if "ignore_index" not in node._parameters or node.ignore_index:
         # Dask numbers the partitions of its shuffle before it merges them.
         is_merged = node.split_every and (shuffle := shuffle_of(node)) is not None and shuffle.npartitions_out > node.npartitions
-        made = made.with_columns(made.lazy.reset_index(drop=True), index=Index.OTHER if is_merged else numbering(translator, made))
+        index = Index.OTHER if is_merged else numbering(translator, made)
+        made = made.with_columns(made.lazy.reset_index(drop=True), index=index)
         return numbered(translator, node, made)
     return made
 
@@ -224,6 +226,18 @@ def groups_in_partitions(translator: Translator, node: Any, rows: Native) -> boo
                 and needs_partitions(translator, node) and not node.need_to_shuffle and shuffle_of(node) is None)
 
 
+def has_levels_of_dropped_rows(translator: Translator, node: Any, rows: Native) -> bool:
+    """For nunique() and medians Dask drops missing keys only at the end, so their rows count for the order of the levels."""
+    consumers = translator.consumers[node._name]
+    keeps_rows = class_of(node) == "_groupby.NUnique" or not getattr(node, "_is_decomposable", True)
+    if (not keeps_rows or len(node.by) == 1 or node.dropna is False or not translator.is_optimized
+            or all(class_of(one) == "_expr.ResetIndex" for one in consumers)
+            or node.npartitions > 1 and PartitionsOf not in map(type, consumers)):
+        return False
+    keys = [key_of(translator, rows, one, node.observed) for one in node.by]
+    return any(translator.has_nulls(one if isinstance(one, Series) else rows.lazy[one]) for one in keys)
+
+
 def aggregated(translator: Translator, node: Any, aggregate: Callable[[Translator, Any, Native], Any]) -> Native:
     def of_partition(part: Any) -> Any:
         return aggregate(translator, node, rows.with_columns(part, bounds=single(part), meta=rows.meta))
@@ -236,7 +250,10 @@ def aggregated(translator: Translator, node: Any, aggregate: Callable[[Translato
     lazy, meta = with_dasks_integers(translator, lazy, narrow := translator.meta())
     facts: dict[str, Any] = {} if knows_order(translator, node, rows) else {"order": Order.OTHER}
     facts["has_mixed_dtypes"] = meta is not narrow and node.npartitions > 1  # pandas widens the sums of each partition by itself
-    return by_keys(translator, node, lazy, meta=meta, **facts)
+    made = by_keys(translator, node, lazy, meta=meta, **facts)
+    if not node.sort and has_levels_of_dropped_rows(translator, node, rows):
+        made.levels = Levels.OTHER
+    return made
 
 
 @rule("_groupby", "Sum Min Max First Last Count Size Mean Var Std NUnique", pays=True)

@@ -65,5 +65,5 @@ def aggregated(translator: Translator, node: Any) -> Native:
         return dataclasses.replace(made, bounds=single(made.lazy), pays=False)
     need(made.bounds and made.lazy.npartitions == node.npartitions, "only Dask's tasks give its partitions")
     # Each partition is one result of pandas' groupby, whose levels nothing has sorted yet.
-    levels = Levels.BY_ROWS if made.levels and "sort" in node.node._parameters else made.levels
+    levels = Levels.BY_ROWS if made.levels is Levels.SORTED and "sort" in node.node._parameters else made.levels
     return dataclasses.replace(made, bounds=tuple(range(node.npartitions + 1)), levels=levels, pays=False)
