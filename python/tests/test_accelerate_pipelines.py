@@ -76,7 +76,8 @@ def test_steps_after_a_left_join_get_the_dtypes_of_each_partition(folder, form, 
     assert not AFTER_GAPS[form] or [reason.split(":")[0] for reason in entries[-1].reasons] == ["MapPartitions"], entries[-1]
 
 
-def test_shuffles_and_writers_on_a_cluster(folder, tmp_path):
+def test_shuffles_and_writers_on_a_cluster(folder, tmp_path, monkeypatch):
+    monkeypatch.setattr("cdask.accelerate._gain.FILE_NBYTES_MIN", 0)
     distributed = pytest.importorskip("distributed")
     with distributed.Client(n_workers=1, threads_per_worker=2, dashboard_address=None, host="127.0.0.1") as client:
         assert "HashJoinP2P" in check_files("df.merge(other, on='id', how='left')", folder, tmp_path / "join")

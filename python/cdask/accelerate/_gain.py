@@ -18,7 +18,6 @@ from ._translator import Doubt, Native, Translator, class_of, inputs_first
 IN_MEMORY = ("io.io.FromPandas", "io.io.FromPandasDivisions", "datasets.Timeseries")
 JOINS = ("_merge.BlockwiseMerge", "_merge.BroadcastJoin")
 FILE_NBYTES_MIN = 8 << 20  # for each partition of a shuffle or join on a cluster
-FEW_PARTITIONS = 4  # whose shuffle loses a fraction of a second at most
 TOO_SMALL = "its partitions are too small to pay for more tasks on a cluster"
 
 
@@ -61,5 +60,5 @@ class Thrifty(Translator):
         sources = sources_among(list(inputs_first([node])))
         if not self.is_on_cluster:
             need(follows_shuffle(node) or not all(class_of(one) in IN_MEMORY for one in sources), NO_GAIN)
-        elif node.npartitions > FEW_PARTITIONS or not follows_shuffle(node):
+        else:
             need(sum(map(file_nbytes, sources)) >= FILE_NBYTES_MIN * node.npartitions, TOO_SMALL)

@@ -20,6 +20,7 @@ from ._declined import reason_of
 from ._discards import Discards
 from ._dtypes import finished
 from ._guarded import file_source_of, guarded
+from ._nodes import Aggregated
 from ._report import Entry
 from ._schedulers import Place
 from ._translator import Doubt, Native, class_of, inputs_first
@@ -29,7 +30,7 @@ SHUFFLES = ("_shuffle.TaskShuffle", "_shuffle.DiskShuffle", "_shuffle.P2PShuffle
 
 
 def follows_shuffle(node: Any) -> bool:
-    return any(class_of(one) in SHUFFLES for one in inputs_first([node]))
+    return any(class_of(one) in SHUFFLES or type(one) is Aggregated and one.npartitions > 1 for one in inputs_first([node]))
 
 
 def keeps_dtypes(group: Leaves, doubts: dict[Doubt, Any]) -> bool:
