@@ -1,11 +1,13 @@
 """read_json makes timestamps of the spellings that pandas does, with one order of day and month in all partitions."""
 import json
+from unittest import mock
 
 import pandas as pd
 import pytest
 from versions import needs_pandas
 
 import cdask.dataframe as dd
+from cdask.dataframe._formats import _json
 
 FILLER = "x" * 2000  # 600 such lines are more than the sample
 DATES = [
@@ -13,7 +15,7 @@ DATES = [
     ["1/2/24", "12/28/23"], ["12/28/2023 1:00 PM", "12/28/2023 13:00", "12/29/2023"],
     ["12/28/2023", "2024-01-02"], ["28.12.2023", "03/02/2024"], ["12/2023", "1/2024"], ["28-August-2023"], [" 2023-12-28 "],
     ["December 28th, 2023", "March 1st, 2024"], ["Dec 28, 2023 at 8:19 PM"], ["28 Dec 2023", "3 March 2024"],
-    ["Thu, 28 Dec 2023 20:19:24 +0100"], ["Thu, 28 Dec 2023 20:19:24 GMT"],
+    ["Thu, 28 Dec 2023 20:19:24 +0100"],
     ["Thu Dec 28 20:19:24 +0000 2023", "Sat Mar 02 09:30:00 +0000 2024"], ["Thu Dec 28 20:19:24 -0500 2023"],
     ["Thu Dec 28 20:19:24 UTC 2023"], ["12/28/2023 10:00:00 +0200", ""], ["2023-12-28T10:00:00Z", ""],
     ["2023-12-28", "", "NaT", "nan", None], ["20231228", "2023-12-28"], [1703794764, ""], ["", None],
@@ -21,7 +23,8 @@ DATES = [
 ON_PANDAS_3 = [
     ["28.12.2023", "03.02.2024", None], ["28-02-2024 10:30", "03-02-2024 11:00"], ["Thu Dec 28 2023 20:19:24 GMT+0100"],
     ["1703794764", None], ["1703794764", ""], ["1703794764.5"], ["20231228", None], ["2023-12-28", 1703794764], ["Jan"],
-    ["Thu Dec 28 20:19:24 +0100 2023", "Thu Dec 28 20:19:24 +0200 2023"], ["Thu, 28 Dec 2023 20:19:24 EST"]]
+    ["Thu Dec 28 20:19:24 +0100 2023", "Thu Dec 28 20:19:24 +0200 2023"], ["Thu, 28 Dec 2023 20:19:24 EST"],
+    ["Thu, 28 Dec 2023 20:19:24 GMT"]]
 NO_DATES = [["12/28/2023", "soon"], ["2023-12-28", "null"], ["13/13/2023"], ["30.02.2024"], ["20231228"], ["5", "1703794764"],
             ["12/28/2023", True], ["the 28th"], ["a b c d e f g h i j k l"], ["1" * 200 + "x"]]
 
@@ -116,6 +119,23 @@ def test_files_that_show_their_own_order(tmp_path):
     write(tmp_path / "0.json", ["28/02/2024", "03/02/2024"])
     write(tmp_path / "1.json", ["02/28/2024", "03/02/2024"])
     assert dd.read_json(tmp_path / "*.json", convert_dates=["date"]).date.compute().dt.day.tolist() == [28, 3, 28, 2]
+
+
+def test_damaged_file_is_no_error_before_it_is_needed(tmp_path):
+    write(tmp_path / "0.json", ["03/02/2024"])
+    (tmp_path / "1.json").write_text('{"date": ')
+    write(tmp_path / "2.json", ["28/02/2024"])
+    assert dd.read_json(tmp_path / "*.json", include_path_column=True).head(1).date.tolist() == [pd.Timestamp("2024-02-03")]
+
+
+def test_dates_that_stay_strings_need_no_order(tmp_path):
+    """So read_json itself reads only the first file."""
+    for i in range(3):
+        write(tmp_path / f"{i}.json", ["2024-02-03"], born="03/02/1990")
+    seen = []
+    with mock.patch.object(_json, "with_path", lambda rows, path, *_: seen.append(path) or rows):
+        dd.read_json(tmp_path / "*.json", convert_axes=False)
+    assert set(seen) == {str(tmp_path / "0.json")}
 
 
 def test_order_in_unchecked_lines(tmp_path):

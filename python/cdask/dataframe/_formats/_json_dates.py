@@ -50,6 +50,13 @@ def written_dates(rows: pd.DataFrame, read: Callable[..., Any], part: Any, optio
     return {(label, sign): some for label, dates in found.items() for sign, some in dates.groupby("sign")}
 
 
+def keeps_dates_as_strings(rows: pd.DataFrame) -> bool:
+    """Whether a column of strings has such dates, and no column of timestamps has yet to show its spelling."""
+    columns = [column.dropna().head(100) for _, column in rows.items()]
+    return (all(len(one) for one in columns if one.dtype.kind == "M")
+            and any(isinstance(value, str) and re.match(DATE, value) for one in columns for value in one))
+
+
 def find_day_first(read: Callable[..., Any], parts: list[Any], files: list[str], options: dict[str, Any],
                    **others: Any) -> list[Key]:
     """Reads parts until one has shown the order of each column."""
@@ -57,10 +64,15 @@ def find_day_first(read: Callable[..., Any], parts: list[Any], files: list[str],
         return []
     is_day_first: dict[Key, bool | None] = {}
     for part in spaced(parts, PARTS_MAX):
-        for key, dates in written_dates(read(part, options=options, **others), read, part, options, others).items():
+        try:
+            rows = read(part, options=options, **others)
+        except (ValueError, OSError, EOFError):  # a damaged part fails only the computations that need it
+            continue
+        for key, dates in written_dates(rows, read, part, options, others).items():
             if is_day_first.get(key) is None:
                 is_day_first[key] = False if (dates["second"] > 12).any() else dates["first"].between(13, 31).any() or None
-        if is_day_first and None not in is_day_first.values():
+        is_decided = None not in is_day_first.values() if is_day_first else keeps_dates_as_strings(rows)
+        if is_decided:
             break
     for (label, _), order in is_day_first.items():
         if order is None and len(parts) > PARTS_MAX:
