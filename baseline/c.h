@@ -689,6 +689,7 @@ dk_status dk_parts_copy(dk_parts *parts, const void *data, size_t nbytes);
 dk_value dk_part_owner(const dk_part *parts, size_t nparts, size_t index);
 dk_frame dk_null_origin(dk_frame series);
 dk_frame dk_with_sampled_numbers(dk_frame frame);
+int dk_has_unchecked_dates(dk_frame frame);
 void dk_digest(const void *data, size_t nbytes, char out[33]);
 void dk_thread_run(dk_value work);
 void dk_end_idle_threads(dk_context *dk);

@@ -36,6 +36,11 @@ DK_API dk_frame dk_null_origin(dk_frame series);
  * column. Errors (carried): DK_EINVAL (its rows are not those of dk_read_json()), DK_ENOMEM. */
 DK_API dk_frame dk_with_sampled_numbers(dk_frame frame);
 
+/* Whether dk_read_json() has inferred timestamps from values that are neither all in ISO 8601 nor
+ * all numbers, without checking all lines. Other dates or strings often follow such values.
+ * 0 for any other frame. */
+DK_API int dk_has_unchecked_dates(dk_frame frame);
+
 /* Writes a 128-bit hash of the bytes to `out`, as 32 hexadecimal digits and a NUL. It is fast, and
  * not cryptographic. */
 DK_API void dk_digest(const void *data, size_t nbytes, char out[33]);

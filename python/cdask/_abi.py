@@ -733,6 +733,7 @@ functions(
     dk_part_owner=(dk_value, POINTER(dk_part), c_size_t, c_size_t),
     dk_null_origin=of_frame,
     dk_with_sampled_numbers=of_frame,
+    dk_has_unchecked_dates=(c_int, dk_frame),
 )
 functions(
     release,

@@ -1,4 +1,5 @@
 """read_json makes timestamps of the spellings that pandas does, with one order of day and month in all partitions."""
+import gzip
 import json
 from unittest import mock
 
@@ -139,14 +140,35 @@ def test_dates_that_stay_strings_need_no_order(tmp_path):
 
 
 def test_order_in_unchecked_lines(tmp_path):
-    """An assumed order gives a warning, and a date that contradicts it an error."""
+    """An assumed order gives a warning, and a date that contradicts it a restart."""
     path = write(tmp_path / "a.json", ["03/02/2024"] * 20 + ["28/02/2024"])
     with pytest.warns(UserWarning, match="does not tell day and month apart"):
         df = dd.read_json(path, sample=100, blocksize=100)
-    with pytest.raises(ValueError, match="a.json:21: .*'28/02/2024'.*larger sample"):
-        df.compute()
+    assert df.date.dt.day.compute().tolist() == [3] * 20 + [28]
     with pytest.warns(UserWarning, match="do not tell day and month apart"):
         dd.read_json(write(path, ["03/02/2024"] * 20), convert_dates=["date"], blocksize=20)
+
+
+def unchecked(folder, usual, late):
+    """Of 100 compressed files, only 64 are checked."""
+    for i in range(100):
+        (folder / f"{i:02}.gz").write_bytes(gzip.compress((late if i == 2 else json.dumps({"date": usual})).encode()))
+    return dd.read_json(folder / "*.gz")
+
+
+@pytest.mark.parametrize(("usual", "late"), [
+    ("12/28/2023", "unknown"), ("12/28/2023", "12/31/9999"), ("1703794764", "0"),
+    ("Thu Dec 28 20:19:24 +0100 2023", "Thu Dec 28 20:19:24 +0200 2023")])
+def test_other_value_in_unchecked_lines(tmp_path, usual, late):
+    df = unchecked(tmp_path, usual, json.dumps({"date": late}))
+    assert df.date.dtype.kind == "M"
+    with pytest.warns(UserWarning, match="'date' has dates in the sample and other values later"):
+        assert df.date.compute().astype(str).tolist() == [usual] * 2 + [late] + [usual] * 97
+
+
+def test_invalid_line_among_unchecked_dates(tmp_path):
+    with pytest.raises(ValueError, match="02.gz:1"):
+        unchecked(tmp_path, "12/28/2023", '{"date": ').date.dt.year.compute()
 
 
 def test_far_dates(tmp_path):

@@ -23,4 +23,7 @@ dk_status json_source_open(struct memory *memory, const dk_warnings *warnings,
  */
 dk_status json_source_with_sampled_numbers(struct source *self, struct source **out) DK_NODISCARD;
 
+/* For dk_has_unchecked_dates(). */
+bool json_source_has_unchecked_dates(const struct source *self);
+
 #endif

@@ -265,6 +265,14 @@ dk_frame dk_with_sampled_numbers(dk_frame frame)
     return hand_out(narrow ? frame_of_source(frame.dk, narrow) : frame);
 }
 
+int dk_has_unchecked_dates(dk_frame frame)
+{
+    const struct rowset *rows =
+        frame.expression && !frame.expression->error ? frame.expression->rows : NULL;
+    return rows && rows->kind == ROWS_SOURCE && rows->source->type == &json_files &&
+           json_source_has_unchecked_dates(rows->source);
+}
+
 static dk_status check_pairs(dk_names pairs, const char *what, const char *second, dk_error *err)
 {
     DK_TRY(check_texts(pairs, what, err));

@@ -176,6 +176,8 @@ static void see_date(struct json_dates *seen, const struct json_value *value,
 {
     struct json_orders own = date->orders;
     seen->ndates++;
+    seen->niso += !value->has_escapes && value->nbytes > 4 && are_digits(value->text, 4) &&
+                  value->text[4] == '-';
     seen->has_far |= json_date_is_far(date);
     seen->has_nanoseconds |= has_nanoseconds(value);
     seen->ambiguous |= own.day_first & own.month_first;

@@ -44,6 +44,7 @@ struct json_dates {
     size_t nblanks;
     size_t nstrings;       /* that are not blank */
     size_t ndates;         /* of those */
+    size_t niso;           /* dates that begin like 2024- and have no escapes */
     size_t nquoted;        /* strings that are numbers; 20240131 is also a date */
     size_t nquoted_epochs; /* integers after JSON_LEAST_TIME among them */
     size_t nepochs;        /* numbers after JSON_LEAST_TIME without quotes */
@@ -80,6 +81,11 @@ static inline bool json_dates_have_both_orders(const struct json_dates *seen)
 static inline bool json_dates_are_blank(const struct json_dates *seen)
 {
     return seen->nblanks && seen->nblanks == seen->nvalues;
+}
+
+static inline bool json_dates_are_standard(const struct json_dates *seen)
+{
+    return seen->niso == seen->nvalues || seen->nepochs == seen->nvalues;
 }
 
 /* Whether a value that fits the column may still change how it is read, and whether this one does.

@@ -398,6 +398,17 @@ static void keep_words_as_strings(const struct inference *inference)
     }
 }
 
+static bool has_loose_dates(const struct inference *inference)
+{
+    const struct seen *all = inference->columns.data;
+    for (int32_t i = 0; i < inference->source->ncolumns; i++) {
+        const struct json_column *column = &inference->source->columns[i];
+        if (json_has_times(column) && !column->is_given && !json_dates_are_standard(&all[i].dates))
+            return true;
+    }
+    return false;
+}
+
 static void warn_of_orders(const struct inference *inference)
 {
     const struct json_source *source = inference->source;
@@ -440,8 +451,10 @@ dk_status json_infer(struct json_source *source, const dk_json_options *options,
         status = make_columns(source, &inference.columns, inference.nlines, options, err);
     if (status == DK_OK && sample >= JSON_DEFAULT_SAMPLE && inference.nwhole < nfiles)
         status = correct_columns(&inference, options, sample, err);
-    if (status == DK_OK && inference.nwhole < nfiles)
+    if (status == DK_OK && inference.nwhole < nfiles) {
         keep_words_as_strings(&inference);
+        source->has_unchecked_dates = has_loose_dates(&inference);
+    }
     if (status == DK_OK)
         warn_of_orders(&inference);
     text_deinit(&inference.name);

@@ -31,6 +31,7 @@ struct json_source {
     struct csv_source *files;  /* without columns: files, blocks, and how they are read */
     struct json_column *columns;
     int32_t ncolumns;
+    bool has_unchecked_dates; /* known only to the source that has inferred the columns */
     struct token token;
 };
 

@@ -200,6 +200,11 @@ dk_status json_source_with_sampled_numbers(struct source *self, struct source **
     return hand_over(narrow, DK_OK, out);
 }
 
+bool json_source_has_unchecked_dates(const struct source *self)
+{
+    return json_of(self)->has_unchecked_dates;
+}
+
 /* ---- other processes ---- */
 
 static dk_status write_source(const struct source *self, struct writer *out, dk_error *err)

@@ -77,6 +77,7 @@ static dk_status reading_json(dk_context *dk, struct trial *trial)
     write_file(path, "{\"a\": 1, \"t\": \"x\\u00e4\", \"date\": \"2024-01-01\"}\n"
                      "{\"t\": [2], \"a\": null, \"b\\n\": 1.5}\n");
     dk_frame lines = dk_read_json(dk, (dk_names){paths, 1}, &options);
+    assert_false(dk_has_unchecked_dates(lines));
     dk_status status = compute_rows(dk_with_sampled_numbers(lines), 2);
     unlink(path);
     return status;

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import ctypes
+import functools
 import inspect
 import io
 import os
@@ -30,7 +31,7 @@ from ._csv_files import compression_name
 from ._file_systems import with_storage
 from ._json_dates import find_day_first, read_day_first
 from ._listing import list_files
-from ._storage import is_url, pinned, read_by, size_of
+from ._storage import is_url, pinned, read_by, size_of, with_current_storage
 from ._text_types import kind_of_dates, with_parsed_unit, with_wide_dates
 from ._uneven_parts import from_uneven_parts
 
@@ -44,6 +45,7 @@ ACCEPTED: dict[str, tuple[Any, ...]] = {
     "include_path_column": (False,),
     "path_converter": (None,), "convert_dates": (True,), "keep_default_dates": (True,), "convert_axes": (None, True),
     "precise_float": (False, True), "date_unit": (None,), "typ": ("frame",)}
+ALL_LINES = 2**62  # as a sample
 OF_PANDAS = set(inspect.signature(_unpatched.pd.read_json).parameters) - {"path_or_buf", "chunksize"}
 
 
@@ -161,8 +163,14 @@ def numbers_or_strings(numbers: DataFrame | None, strings: DataFrame, warnings: 
     return strings
 
 
+@recorded
+def sampled_or_checked(sampled: DataFrame, check_all: Callable[[], DataFrame]) -> DataFrame:
+    return check_all().copy() if has_failed("read_json dates", LateStrings, Correction(None)) else sampled
+
+
 def read_natively(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: Any) -> DataFrame:
-    """Sampled numbers become strings only when a computation meets a string. A filter may drop those rows."""
+    """Sampled numbers become strings only when a computation meets a string. A filter may drop those rows.
+    If a computation meets a value that does not fit the dates, all lines decide the types."""
     if meta is not None:
         meta = as_meta(meta)
         dtype = {name: str(kind) for name, kind in meta.dtypes.items()} if dtype is None else dtype
@@ -177,10 +185,27 @@ def read_natively(paths: Any, options: _abi.dk_json_options, dtype: Any, meta: A
     warnings: list[str] = []
     with Told(lambda text, *_, **__: warnings.append(text)):
         rows = new_frame(_abi.dk_read_json(_context.current(), name_list(paths), ctypes.byref(options)))
-    if not warnings:
-        return as_asked(rows)
-    numbers = new_frame(_abi.dk_with_sampled_numbers(rows._frame))
-    return numbers_or_strings(None if numbers._kinds() == rows._kinds() else as_asked(numbers), as_asked(rows), warnings)
+    if options.sample == ALL_LINES:  # the result is kept for later restarts, so it must hold no guess
+        return numbers_or_strings(None, as_asked(rows), warnings)
+    if warnings:
+        numbers = new_frame(_abi.dk_with_sampled_numbers(rows._frame))
+        df = numbers_or_strings(None if numbers._kinds() == rows._kinds() else as_asked(numbers), as_asked(rows), warnings)
+    else:
+        df = as_asked(rows)
+    if not _abi.dk_has_unchecked_dates(rows._frame):
+        return df
+    dates = [label for label, kind in df.dtypes.items() if kind.kind == "M"]
+
+    def check_all() -> DataFrame:
+        options.sample = ALL_LINES
+        checked = read_natively(paths, options, dtype, meta)
+        for label, kind in checked.dtypes.items():
+            if label in dates and kind.kind != "M":
+                tell_of_data(f"column {label!r} has dates in the sample and other values later, so all are read as {kind}: "
+                             "convert them, or pass dtype= for it")
+        return checked
+
+    return sampled_or_checked(df, functools.cache(with_current_storage(check_all)))
 
 
 @with_storage
