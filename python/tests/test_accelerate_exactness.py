@@ -38,6 +38,23 @@ def test_row_numbers(folder, source, form):
     assert route_of(built(form, folder, source)) == "native"
 
 
+@pytest.mark.parametrize("form", [
+    "df[['id', 'k']].merge(df[['k', 'y']].repartition(npartitions=2), on='k', broadcast=True)",
+    "df[['k', 'y']].repartition(npartitions=2).merge(df[['id', 'k']], on='k', broadcast=True)"])
+@pytest.mark.parametrize("end", ["", ".reset_index()", ".map_partitions(lambda part: part)", ".sort_values(['id', 'y'])"])
+def test_a_broadcast_join_numbers_each_pair_of_partitions(folder, form, end):
+    assert route_of(built(form + end, folder)) != "Dask"
+
+
+@pytest.mark.parametrize("rows", ["df[df.id % 4 > 0]", "df.set_index('id')", "by_city"])
+@pytest.mark.parametrize("name", ["min", "max"])
+def test_extremes_across_columns_of_dates_keep_the_index(folder, rows, name):
+    df = built(rows, folder)
+    df = df.assign(u=df.t.dt.round("7D"))
+    for lazy in (extremes := getattr(df[["t", "u"]], name)(axis=1)), df.assign(extreme=extremes):
+        assert route_of(lazy) == "partly native"
+
+
 @pytest.mark.parametrize(("form", "route"), [
     ("by_city.n.max()", "native"), ("joined.n.min()", "native"), ("df[df.id == 1].n.max()", "partly native"),
     ("df[df.id == 1][['n', 'k']].min()", "partly native"), ("df[df.id == 1].y.astype('float32').max()", "partly native")])

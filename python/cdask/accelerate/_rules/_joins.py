@@ -47,8 +47,8 @@ def side_of(translator: Translator, given: Any, lowered: Any) -> Native:
     return hash_partitioned(side, lowered.partitioning_index, lowered.npartitions_out, given._meta)
 
 
-def merge_partitions(translator: Translator, node: Any, options: dict[str, Any]) -> tuple[Any, tuple[int, ...]]:
-    """Joins the same pairs of partitions as Dask. Returns the lazy rows and their bounds."""
+def merge_partitions(translator: Translator, node: Any, options: dict[str, Any]) -> Native:
+    """Joins the same pairs of partitions as Dask."""
     def joined(left: Any, right: Any) -> Any:
         return left.merge(right, **options)
 
@@ -65,11 +65,13 @@ def merge_partitions(translator: Translator, node: Any, options: dict[str, Any])
         need(node.how == "inner", "Dask divides each partition by its keys")
         need(lowered.left.npartitions * lowered.right.npartitions <= PARTITIONS_MAX, "it has too many partitions")
         if lowered.broadcast_side == "left":
-            return each_partition(lambda part: each_partition(lambda one: joined(one, part), left)[0], right)
-        return each_partition(lambda part: each_partition(lambda one: joined(part, one), right)[0], left)
+            lazy, bounds = each_partition(lambda part: each_partition(lambda one: joined(one, part), left)[0], right)
+        else:
+            lazy, bounds = each_partition(lambda part: each_partition(lambda one: joined(part, one), right)[0], left)
+        return Native(lazy, bounds, Index.SAME)  # each pair numbers its rows from 0, and one of Dask's partitions has several
     elif left.is_single:
-        return each_partition(lambda part: joined(left.lazy, part), right)
-    return each_partition(joined, left, right)
+        return Native(*each_partition(lambda part: joined(left.lazy, part), right), Index.RENUMBERED)
+    return Native(*each_partition(joined, left, right), Index.RENUMBERED)
 
 
 def merge_whole(translator: Translator, node: Any, left: Native, right: Native, options: dict[str, Any]) -> Native:
@@ -106,7 +108,7 @@ def merge(translator: Translator, node: Any) -> Native:
         need(not any(map(translator.has_nulls, times)), "pandas sorts NaT before the other keys")
     options = {"how": how, **options_of(node, "left_on", "right_on", "right_index", "suffixes")}
     if by_partitions := is_ordered and not keeps_partitions(left, right, how):
-        made = Native(*merge_partitions(translator, node, options), Index.RENUMBERED)
+        made = merge_partitions(translator, node, options)
     else:
         made = merge_whole(translator, node, left, right, options)
     if how == "outer" and not is_ordered:
