@@ -33,6 +33,7 @@ def route_of(lazy):
     ("parquet", "df.groupby('id').agg({'y': 'sum'}).reset_index().sort_values('id')"),
     ("csv", "df.groupby('n').y.sum(split_out=2, split_every=1).reset_index()"),
     ("csv", "joined.groupby('id').k.sum().reset_index().sort_values('id')"),
+    ("csv", "by_city.sort_values('id', ignore_index=True)"),
     ("csv", "joined.groupby(['id', 'n']).k.sum(split_out=2).reset_index().nlargest(9, 'id')")])
 def test_row_numbers(folder, source, form):
     assert route_of(built(form, folder, source)) == "native"

@@ -156,7 +156,9 @@ def sort_values(translator: Translator, node: Any) -> Native:
     made = rows.with_rows(lazy, bounds=single(lazy, rows.is_single), order=order_of_sort(translator, node, lazy, keys))
     if not rows.is_single and changed_index(rows.meta.index, node._meta, node.shuffle_method) is not None:
         made.index = Index.OTHER
-    return made.with_columns(lazy, index=numbering(translator, made)) if node.ignore_index else made
+    if node.ignore_index:  # Dask's `_meta` keeps the name and the dtype of the index
+        return made.with_columns(lazy, index=numbering(translator, made), meta=rows.meta.reset_index(drop=True))
+    return made
 
 
 @rule("_shuffle", "SetIndex", pays=True)
