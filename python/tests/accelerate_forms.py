@@ -22,7 +22,7 @@ FORMS["_aggregates"] = """
     df.groupby(["s", "flag"]).agg({"x": ["min", "mean"]})
     df.groupby("city")[["x", "y"]].apply(lambda group: (group.x * group.y).sum(), meta=("total", "f8"))
     df.rename_axis(["i"] * df.index._meta.nlevels).groupby("i").y.sum(); df.groupby("id").y.sum(split_out=2)
-    df.groupby("n").y.max(split_out=2) - df.groupby("n").x.min(split_out=2); df.groupby(["k", "n"]).size(split_out=3) * 2
+    df.groupby("n").y.max(split_out=2) - df.groupby("n").x.min(split_out=2); df.groupby(["k", "n"]).y.max(split_out=3) * 2
     many.groupby(many.t.dt.floor("7D")).y.max() - many.groupby(many.t.dt.floor("7D")).x.min()
     many.groupby("k").y.sum() / many.groupby("k").size(); many.groupby(["k", "city"]).agg({"y": "mean"}).reset_index()
     df.x.sum(skipna=False); df[["t", "u"]].max(); df.city.sum(); df.groupby("k").agg({"y": ["min", "max"]}).sum()
@@ -164,7 +164,8 @@ FORMS["_resample"] = """
 
 FORMS["_rows"] = """
     df[df.x > 1]; df.loc[df.flag, ["s"]]; known.loc[low:high]; df.query("n > 0 and s != 'ab'"); df.dropna(subset=["x"])
-    df.x.dropna(); df.sort_values("id"); df.set_index("t"); one.head(3, compute=False); one.tail(2, compute=False); from_files.tail(2)
+    df.x.dropna(); df.sort_values("id"); df.set_index("t"); one.head(3, compute=False); one.tail(2, compute=False)
+    from_files.tail(2)
     df.sort_values(["k", "id"]).head(7, compute=False); df.nlargest(4, "id"); df.id.nsmallest(3)
     dd.concat([df, df, df]).repartition(npartitions=2).pipe(gaining).map_partitions(same); one; dd.concat([df, df])
     dd.concat([df, df]).pipe(gaining).map_partitions(same); df[["x", "y"]][df[["x", "y"]] > 1]
@@ -211,6 +212,18 @@ FORMS["_csv"] = """df"""
 FORMS["_json"] = """with_index(dd.read_json(folder / "*.json"))"""
 FORMS["_parquet"] = """with_index(parquet(folder)); with_index(parquet(folder))[["y"]].map_partitions(same)"""
 
+# They keep the columns of `df`, and drop, move or renumber its index values.
+STEPS = """
+    df.reset_index(drop=True); df[df.n > 0]; df[df.t < "2024-02-20"]; df.sort_values("id")
+    df.sort_values("id", ignore_index=True); df.sort_values(["k", "id"]); df.set_index("id", drop=False).rename_axis("i")
+    df.set_index("city", drop=False, sort=False); df.merge(zones[["k"]], on="k"); df.merge(zones[["k"]], on="k", how="left")
+    parts.merge(parts[["id"]], on="id"); parts.merge(two[["id"]], on="id", broadcast=True)
+    two[["id"]].merge(parts, on="id", broadcast=True); dd.concat([df, df[df.flag]])
+    df.merge(zones.set_index("k")[[]], left_on="k", right_index=True); df.drop_duplicates(["k", "n"]); two; one
+    parts.shuffle("k"); df.drop_duplicates("n", ignore_index=True); df.groupby("id").first().reset_index()
+    df.nlargest(30, "id"); df.partitions[-1]; parts.groupby("id").last(split_out=2).reset_index()
+    df.assign(t=df[["t", "u"]].max(axis=1))"""
+
 # What no form reaches: the start of its description in accelerate_reach.py, and the kinds of index.
 UNREACHED = {
     # Dask refuses these arguments, or builds other nodes of them.
@@ -223,6 +236,8 @@ UNREACHED = {
         "_indexing.LocSlice", "loc_of_slice: need(first <= last", "loc_of_slice: need(last - first", "_expr.OpAlignPartitions",
         "_shuffle._SetPartitionsPreSetIndex", "_shuffle._SetIndexPost", "_shuffle.SortValuesBlockwise",
         "_shuffle.SortIndexBlockwise", "range_numbers: ", "check_stable: "], ["levels"]),
+    # It follows a shuffle that keeps the index, which the engine's does not with several levels.
+    "_expr._DeepCopy": ["levels"],
     # These need an input that is read partition by partition.
     **dict.fromkeys(["_expr.BlockwiseTail", "order_of_sort: need(not begins_with_ties"], ["levels"]),
     # The engine does not translate a function of groups there.

@@ -5,6 +5,7 @@ from accelerated import orders
 
 INDEX_COLUMNS = ["key", "week", "shop"]
 DIVISIONS = {"key": [1000, 1060, 1120, 1177], "week": [0, 5, 10, 14]}
+LABELS = {"stored": "key", "repeated": "week"}
 KINDS = "default", "filtered", "stored", "repeated", "levels"
 
 
@@ -46,8 +47,7 @@ def with_index(kind, df, has_divisions=False):
     """`df` has the three partitions of rows_with_keys(). Only groups give the native rows an index of several levels."""
     if kind == "levels":
         return df.drop(columns="key").groupby(["week", "shop"], sort=True).first()
-    if kind in ("stored", "repeated"):
-        label = "key" if kind == "stored" else "week"
+    if label := LABELS.get(kind):
         df = df.set_index(label, sorted=True, divisions=DIVISIONS[label]) if has_divisions else df.set_index(label, sort=False)
     df = df.drop(columns=[label for label in INDEX_COLUMNS if label in df.columns])
     return df[df.id % 4 > 0] if kind == "filtered" else df

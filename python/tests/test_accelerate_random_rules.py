@@ -17,7 +17,7 @@ dd = pytest.importorskip("dask.dataframe")
 distributed = pytest.importorskip("distributed")
 
 import accelerate_indexes as indexes  # noqa: E402
-from accelerate_forms import FORMS, UNREACHED  # noqa: E402
+from accelerate_forms import FORMS, STEPS, UNREACHED  # noqa: E402
 from accelerate_reach import MODULES, Fallback, recorded, targets_of  # noqa: E402
 from accelerated import assert_same  # noqa: E402
 from dask.dataframe.dask_expr._shuffle import divisions_lru  # noqa: E402
@@ -58,7 +58,7 @@ LAZY = {
     "known": "df if df.known_divisions else with_index(in_memory(folder), has_divisions=True)",
     "low": "known.divisions[0] + 2",
     "high": "known.divisions[-1] - 2",
-    "from_files": "indexes.INDEXED[kind]['files' if 'files' in indexes.INDEXED[kind] else 'csv'](folder)",
+    "from_files": "dd.read_parquet(folder / indexes.LABELS[kind]) if kind in indexes.LABELS else df",
     "by_time": "one.sort_values(['t', 'id']).set_index('t', sorted=True, divisions=[rows.t.min(), rows.t.max()])",
     "by_city": "df.set_index('city', sort=False)",
     "daily": "dd.from_pandas(rows.set_index(pd.date_range('2024', periods=len(rows))), npartitions=2)",
@@ -91,10 +91,12 @@ ENDS = ("it", "it", "it.map_partitions(same)", "it.persist()", "it.reset_index()
         "it.map_partitions(lambda part: str(list(part.index)), meta=(None, object))")
 
 
-def outcome_of(names, form, end):
+def outcome_of(names, form, end, steps):
     """The results, or the exception."""
     divisions_lru.clear()
     try:
+        for step in steps:
+            names["df"] = value_of(step, dict(names))
         names["it"] = it = value_of(form, names)
         if isinstance(it, dd.Series) or isinstance(it, dd.DataFrame) and "assign" not in end:
             it = value_of(end, names)
@@ -103,7 +105,7 @@ def outcome_of(names, form, end):
         return problem
 
 
-def check(folder, kind, source, form, end):
+def check(folder, kind, source, form, end, steps=()):
     """Returns the rules and fallbacks that the program reaches."""
     method, _, rest = form.partition(": ")
     method, form = (method, rest) if method in ("p2p", "disk") else ("tasks", form)
@@ -111,11 +113,11 @@ def check(folder, kind, source, form, end):
         stack.enter_context(dask.config.set({"dataframe.shuffle.method": method}))
         if method == "p2p":
             stack.enter_context(distributed.Client(n_workers=1, threads_per_worker=1, processes=False, dashboard_address=None))
-        expected = outcome_of(names_for(folder, kind, source), form, end)
+        expected = outcome_of(names_for(folder, kind, source), form, end, steps)
         accelerate.install()  # without a report, which translates steps that no plan has
         stack.callback(accelerate.uninstall)
         with recorded() as reached:
-            found = outcome_of(names_for(folder, kind, source), form, end)
+            found = outcome_of(names_for(folder, kind, source), form, end, steps)
     if isinstance(expected, Exception):  # a fallback has to give Dask's error
         return {one for one in reached if isinstance(one, Fallback) and type(found) is type(expected)}
     try:
@@ -124,12 +126,16 @@ def check(folder, kind, source, form, end):
         for ours, dasks in zip(found, expected, strict=True):
             assert_same(ours, dasks, is_ordered=method != "disk")
     except Exception as problem:
-        raise AssertionError(f"{kind} index, {source}: it = {form}; {end}") from problem
+        raise AssertionError(f"{kind} index, {source}: {'; '.join([*steps, form, end])}") from problem
     return reached
 
 
+def listed(forms):
+    return [form.strip() for form in forms.replace("\n", ";").split(";") if form.strip()]
+
+
 def forms_of(module):
-    return [form.strip() for form in FORMS.get(module, "").replace("\n", ";").split(";") if form.strip()]
+    return listed(FORMS.get(module, ""))
 
 
 def expected_of(module, kind):
@@ -167,3 +173,14 @@ def test_random_programs_reach_each_rule_and_fallback(folder, module, kind):
         for target in check(folder, kind, sources[0], form, "it") if missed else ():
             missed.pop(target, None)
     assert not missed, "add forms to accelerate_forms.py for:\n" + "\n".join(missed.values())
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("part", range(4 * ROUNDS))
+def test_random_forms_after_steps_that_change_the_index(folder, part):
+    forms = [form for module in MODULES for form in forms_of(module) if not form.startswith(("p2p:", "disk:"))]
+    for seed in range(15 * part, 15 * part + 15):
+        generator = random.Random(seed)
+        source = generator.choice(list(indexes.INDEXED[kind := generator.choice(indexes.KINDS)]))
+        steps = generator.choices(listed(STEPS), k=generator.randint(1, 2))
+        check(folder, kind, source, generator.choice(forms), generator.choice(ENDS), steps)
