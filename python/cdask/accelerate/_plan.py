@@ -44,12 +44,14 @@ def partly_needed(roots: Sequence[Any]) -> set[str]:
 
 
 def as_needed(translator: Translator, node: Any) -> Native:
-    """Dask's search for divisions needs no index, which would double the memory of its merged partitions."""
+    """Dask's search for divisions needs no index, which would double the memory of its merged partitions. It reduces a series.
+    The same functions of a dataframe, with axis=1, keep the index."""
     native = translator.natives[node._name]
     finds_divisions = all(class_of(one) == "_quantiles.RepartitionQuantiles"
                           or class_of(one) == "_expr.MapPartitions" and (one.func is M.min or one.func is M.max)
                           for one in translator.consumers[node._name])
-    return dataclasses.replace(native, index=Index.RENUMBERED) if finds_divisions and native.has_rows else native
+    is_series = native.has_rows and native.ndim == 1
+    return dataclasses.replace(native, index=Index.RENUMBERED) if finds_divisions and is_series else native
 
 
 class Plan:
