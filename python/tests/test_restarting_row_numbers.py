@@ -92,6 +92,9 @@ SAME_DATAFRAME = """
     df[df.index != df.x.idxmax()]
     df[df.index > df.x.idxmax()]
     df[df.index == df.groupby("shop").x.transform("idxmax")]
+    df[df.x.idxmax() == df.index]
+    df[df.index.to_series() <= df.x.idxmax()]
+    df.assign(at=df.index)[lambda rows: rows["at"] == rows.groupby("shop").x.transform("idxmax")][["id"]]
     m.concat([df, df[df.x < 0]])[lambda both: ~both.index.duplicated()]
     df[df.x < 0].reindex(df.index)[["id"]]
     df.groupby("shop").x.idxmax().map(df.id)
@@ -125,6 +128,36 @@ OTHER_LABELS = """
     df.drop(df[df.x < 0].index.compute())
     df[df.index.isin([1, 2])]
     df[df.index == other.x.idxmax()]
+    df[df.index == 3]
+    df[df.index.values == 3]
+    df.query("index in [1, 2]")
+    df.sort_values("x").sort_index()
+    df[df.x < 0].index.unique()
+    df[df.x < 0].index.drop_duplicates()
+    df.reset_index().drop_duplicates("index")
+    df.reset_index().duplicated(["index", "shop"])
+    df.index.map({1: 50})
+    df.groupby({1: "a", 2: "b"}).y.sum()
+    df.groupby([df.index, "shop"]).y.sum()
+    df.pivot_table(index=df.index, columns="shop", values="y")
+    df.reset_index().pivot_table(index="index", columns="shop", values=["x", "y"])
+    m.crosstab(df.index, df.shop)
+    df[["x", "y"]].stack().groupby(level=0).sum()
+    df[["x", "y"]].stack().loc[3]
+    df[["x", "y"]].stack().loc[2:4]
+    df[["x", "y"]].stack().persist().reset_index().groupby("level_0").size()
+    df.shop.str.extractall("(a)").groupby(level=0).size()
+    df.set_index("shop", append=True).xs(3)
+    df.groupby("shop").y.rolling(2).sum().xs(3, level=1)
+    df.groupby("shop").y.rolling(2).sum().droplevel(0).pipe(lambda sums: sums.loc[sums.idxmax()])
+    df.groupby("shop").y.rolling(2).sum().to_frame().join(df.groupby("shop").x.rolling(3).sum())
+    df.groupby("shop")[["x", "y"]].apply(lambda group: group.head(9)).loc[("a", 3)]
+    m.from_pandas(whole, npartitions=2).drop(df.groupby("shop").x.nlargest(2).index.get_level_values(1))
+    m.concat([df, other], keys=["a", "b"]).loc["a"].loc[3]
+    df.reset_index()[["index", "id"]].merge(other.reset_index()[["index", "y"]])
+    df.reset_index().merge(other.reset_index(), on=["shop", "index"])
+    df.y.align(whole.y, join="inner")
+    df.shop.str.cat(whole.shop)
     df.groupby(level=0).y.sum()
     df.groupby(df.index).y.sum()
     df.loc[other.x.idxmax()]
@@ -224,10 +257,11 @@ def test_two_partitions_are_paired_by_their_row_numbers(folder):
     assert cells(got) == cells(first[["id"]].join(second.y)) and not advice
 
 
-def test_drop_names_the_rows_that_are_missing(folder):
+@pytest.mark.parametrize("code", ["rest.drop(labels)", "rest.loc[labels]", "rest.loc[labels.min()]", "rest.at[labels.min(), 'y']"])
+def test_errors_name_the_rows_that_are_missing(folder, code):
     df = csv(folder)
     with pytest.raises(KeyError, match=r"\[2\] not found"):
-        df[df.id != 202].drop(df[df.id.isin([202, 203])].index)
+        eval(code, {"rest": df[df.id != 202], "labels": df[df.id.isin([202, 203])].index}).compute()
 
 
 @pytest.mark.always
@@ -258,6 +292,18 @@ def test_every_source_warns(folder, source):
 ])
 def test_other_indexes_do_not_warn(folder, unique):
     assert not advice_of(lambda: unique(folder).loc[2:4].compute())[1]
+
+
+@pytest.mark.parametrize("code", [
+    "df.reset_index().shuffle('index')",
+    "df.groupby('shop').y.rolling(2).sum().loc['a']",
+    "df.groupby('id').y.rolling(1).sum().loc[100]",
+    "df.groupby('y').x.nlargest(1).groupby(level=0).sum()",
+    "df[['x', 'y']].stack().groupby(level=1).sum()",
+    "df.reset_index(drop=True)[['x', 'y']].stack().droplevel(1).loc[3]",
+])
+def test_calls_that_look_no_row_number_up_do_not_warn(folder, code):
+    assert not advice_of(lambda: eval(code, {"df": csv(folder)}).compute())[1]
 
 
 def test_accelerated_programs_match_row_numbers_as_dask_does(folder):

@@ -39,7 +39,7 @@ static const char *const entries[NENTRIES] = {
     "had_nulls", "field_bounds",  "unseen_nulls",  "integer_keys", "lineage",
     "numbering", "columns_names", "columns_dtype", "index_dtype",  "index_frequency"};
 
-#define NUMBERING_NMEMBERS 5
+#define NUMBERING_NMEMBERS 6
 
 /* ---- describing ---- */
 
@@ -128,10 +128,12 @@ static dk_status describe_numbering(dk_frame frame, dk_value *out)
     DK_TRY(numbering_of_results(frame.dk->memory, rows, rows->npartitions, &numbering));
     if (numbering.kind == NUMBERING_NONE)
         return DK_OK;
-    const dk_value members[NUMBERING_NMEMBERS] = {
-        dk_value_int(numbering.kind), dk_value_int((int64_t)numbering.origin.hi),
-        dk_value_int((int64_t)numbering.origin.lo), dk_value_int(numbering.is_of_one_partition),
-        dk_value_int(numbering.has_copies)};
+    const dk_value members[NUMBERING_NMEMBERS] = {dk_value_int(numbering.kind),
+                                                  dk_value_int((int64_t)numbering.origin.hi),
+                                                  dk_value_int((int64_t)numbering.origin.lo),
+                                                  dk_value_int(numbering.is_of_one_partition),
+                                                  dk_value_int(numbering.has_copies),
+                                                  dk_value_int((int64_t)numbering.levels)};
     return dk_value_list(frame.dk, members, NUMBERING_NMEMBERS, out);
 }
 
@@ -320,6 +322,7 @@ static struct numbering read_numbering(const struct description *description)
         .origin = {.hi = (uint64_t)members[1], .lo = (uint64_t)members[2]},
         .is_of_one_partition = members[3],
         .has_copies = members[4],
+        .levels = (uint64_t)members[5],
     };
 }
 

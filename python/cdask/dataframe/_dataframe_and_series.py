@@ -590,6 +590,7 @@ class Rows(RowsBase, Foreign, Operators):
         if is_time_grouper(only):
             return bins_of(self, only, as_index, bool(group_keys))
         keys, observed = keys_of(self, by, level), False if observed is None and IS_PANDAS_2 else observed
+        _row_ids.warn_if_restart("groupby()", *keys)
         return grouped(self, keys, {"as_index": as_index, "dropna": dropna, "group_keys": bool(group_keys), "observed": observed,
                                     "sort": sort, "has_list": isinstance(by, list)})
 
@@ -1027,6 +1028,8 @@ class Rows(RowsBase, Foreign, Operators):
         options = {"join": join, "axis": axis, "fill_value": fill_value, "level": level}
         is_as_operators = join == "outer" and fill_value is None and axis not in (1, "columns")
         sides = _row_number_joins.aligned(self, other, level) if is_as_operators else (self, other)
+        if isinstance(other, (pd.DataFrame, pd.Series)) and axis not in (1, "columns"):
+            _row_ids.warn_if_indexes_restart("align()", self)
         left, right = (_rowwise.rowwise_or_aligned(Side(number, options), *sides) for number in (0, 1))
         return left, right
 
@@ -1525,6 +1528,7 @@ class Rows(RowsBase, Foreign, Operators):
         Same type as the caller
             The divisions are unknown. To sort and also get divisions, use ``df.set_index(df.index)``.
         """
+        _row_ids.warn_if_indexes_restart("sort_index()", self)
         return _sorting.sort_index(self, axis=axis, level=level, ascending=ascending, kind=kind, na_position=na_position,
                                    sort_remaining=sort_remaining, ignore_index=ignore_index, key=key)
 

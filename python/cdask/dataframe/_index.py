@@ -67,14 +67,9 @@ def mapped_divisions(divisions: pd.Series, mapper: Any) -> tuple | None:
 
 def comparison(name: str) -> Callable[[Index, Any], Series]:
     def method(self: Index, other: Any, axis: Any = None, level: None = None, fill_value: Any = None) -> Series:
-        if _row_ids.are_alike(self, other):
-            ours, theirs = indexes(_row_ids.ids_of(self).rename(self.name)), _row_ids.ids_of(other)
-            if isinstance(other, Series):
-                theirs = theirs.rename(other.name) if has_index(other) else indexes(theirs.rename(other.name))
-            return method(ours, theirs, axis, level, fill_value)
-        _row_ids.warn_if_restart("the comparison", other)
-        own, given = paired_operands(self, other) if isinstance(other, Series) else (self, other)
-        made = getattr(self.to_series() if own is self else own, name)(given, axis, level, fill_value)
+        ours, theirs = _row_ids.compared(self, other)
+        own, given = paired_operands(ours, theirs) if isinstance(other, Series) else (ours, theirs)
+        made = getattr(ours.to_series() if own is ours else own, name)(given, axis, level, fill_value)
         return made if has_index(other) else as_array(made)
     method.__name__, method.__doc__ = name, getattr(Series, name).__doc__
     return method

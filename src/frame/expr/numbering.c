@@ -1,5 +1,7 @@
 #include "frame/expr/numbering.h"
 
+#include <string.h>
+
 #include "frame/expr/origins.h"
 #include "frame/expr/row_numbers.h"
 #include "frame/ops/index/row_ids.h"
@@ -73,7 +75,94 @@ static struct numbering united(struct numbering a, struct numbering b)
         a.kind = NUMBERING_LOST;
     a.is_of_one_partition = false;
     a.has_copies = true;
+    a.levels |= b.levels;
     return a;
+}
+
+/* ---- levels ---- */
+
+#define NLEVELS_MAX 64
+
+static bool restarts_in_level(struct numbering numbering, int64_t level)
+{
+    if (numbering.levels)
+        return level >= 0 && level < NLEVELS_MAX && (numbering.levels >> level & 1);
+    return numbering.kind != NUMBERING_NONE && !numbering.is_of_one_partition;
+}
+
+static void add_level(struct numbering *numbering, int64_t level)
+{
+    numbering->kind = NUMBERING_LOST;
+    numbering->levels |= level < NLEVELS_MAX ? (uint64_t)1 << level : 0;
+}
+
+static int32_t count_levels(const struct rowset *rows)
+{
+    return rows->index_fields.nlevels ? rows->index_fields.nlevels : 1;
+}
+
+static struct level level_of(const struct rowset *rows, int32_t i)
+{
+    return rows->index_fields.nlevels
+               ? rows->index_fields.levels[i]
+               : (struct level){.name = rows->index_fields.name, .type = rows->index_type};
+}
+
+static bool are_same_integers(struct level a, struct level b)
+{
+    return a.type == DK_INT64 && b.type == DK_INT64 &&
+           (a.name && b.name ? strcmp(a.name, b.name) == 0 : a.name == b.name);
+}
+
+/* A function that adds or drops levels is taken to keep those that have the same name and type
+ * after it. Returns whether it keeps any integers. */
+static bool keeps_levels(struct numberings *all, const struct rowset *rows, struct numbering *out)
+{
+    struct numbering before = numbering_of_index(all, rows->left);
+    bool keeps_any = false;
+    *out = unnumbered;
+    for (int32_t i = 0; i < count_levels(rows); i++)
+        for (int32_t k = 0; k < count_levels(rows->left); k++) {
+            if (!are_same_integers(level_of(rows, i), level_of(rows->left, k)))
+                continue;
+            keeps_any = true;
+            if (restarts_in_level(before, k))
+                add_level(out, i);
+        }
+    if (!rows->index_fields.nlevels)
+        out->levels = 0;
+    return keeps_any;
+}
+
+/* Adds the levels of `key` behind the `nlevels` that `found` describes, and returns their sum. */
+static int64_t append_levels(struct numberings *all, const struct col *key, int64_t nlevels,
+                             struct numbering *found)
+{
+    for (int32_t i = 0; i < key->ninputs; i++) {
+        if (key->function->id == FUNCTION_ROW_KEY_CONCAT)
+            nlevels = append_levels(all, key->inputs[i], nlevels, found);
+        else if (restarts_in_level(numbering_of_column(all, key->inputs[i]), 0))
+            add_level(found, nlevels++);
+        else
+            nlevels++;
+    }
+    return nlevels;
+}
+
+static struct numbering of_row_key(struct numberings *all, const struct col *key)
+{
+    struct numbering found = unnumbered;
+    append_levels(all, key, 0, &found);
+    return found;
+}
+
+static struct numbering of_row_key_part(struct numberings *all, const struct col *call)
+{
+    const struct col *part = call->inputs[1];
+    bool restarts = part->kind == COL_LITERAL && part->type == DK_INT64 &&
+                    restarts_in_level(numbering_of_column(all, call->inputs[0]),
+                                      view_int(&part->literal->view, 0));
+    return restarts ? (struct numbering){.kind = NUMBERING_LOST} : unnumbered;
 }
 
 /* ---- indexes ---- */
@@ -99,6 +188,13 @@ static bool has_unnamed_integers(const struct rowset *rows)
 /* A function is taken to keep an index that has the same name and type after it. */
 static struct numbering of_function_results(struct numberings *all, const struct rowset *rows)
 {
+    struct numbering kept;
+    if (rows->index_fields.nlevels || rows->left->index_fields.nlevels) {
+        if (keeps_levels(all, rows, &kept) && !map_loads_items(rows))
+            return kept;
+        if (rows->index_fields.nlevels)
+            return unnumbered;
+    }
     if (map_loads_items(rows) || !has_unnamed_integers(rows->left)) {
         if (has_unnamed_integers(rows))
             return example_has_other_index(rows) ? unnumbered : begun_at(rows);
@@ -197,7 +293,7 @@ static struct numbering find_of_index(struct numberings *all, const struct rowse
 
 struct numbering numbering_of_index(struct numberings *all, const struct rowset *rows)
 {
-    if (rows->index_type != DK_INT64 || all->has_failed)
+    if ((rows->index_type != DK_INT64 && !rows->index_fields.nlevels) || all->has_failed)
         return unnumbered;
     const struct numbering *known = node_map_get(&all->known, rows, 0);
     return known ? *known : remember(all, rows, find_of_index(all, rows));
@@ -240,7 +336,7 @@ static bool keeps_values(const struct col *call)
     const struct col *last = call->inputs[call->ninputs - 1];
     if (call->function->id == FUNCTION_WHERE || call->function->id == FUNCTION_MASK)
         return call->ninputs == 2 || (last->kind == COL_LITERAL && last->nulls >= NULLS_LIKELY);
-    return call->function->id == FUNCTION_ASTYPE;
+    return call->function->id == FUNCTION_ASTYPE && type_plain(call->type) != DK_TEXT;
 }
 
 static bool picks_one_value(enum agg agg)
@@ -257,6 +353,10 @@ static struct numbering find_of_column(struct numberings *all, const struct col 
     case COL_CARRIED:
         return after_move(numbering_of_column(all, column->a));
     case COL_CALL:
+        if (column->function->id == FUNCTION_ROW_KEY_PART)
+            return of_row_key_part(all, column);
+        if (column->function->id == FUNCTION_ROW_KEY_CONCAT || column->function->joins_keys)
+            return of_row_key(all, column);
         return keeps_values(column) ? after_move(numbering_of_column(all, column->inputs[0]))
                                     : unnumbered;
     case COL_AGGREGATE:
@@ -273,7 +373,8 @@ static struct numbering find_of_column(struct numberings *all, const struct col 
 struct numbering numbering_of_column(struct numberings *all, const struct col *column)
 {
     dk_type type = type_plain(column->type);
-    if (!column->rows || (!type_is_integer(type) && type != DK_FLOAT64) || all->has_failed)
+    bool may_hold_numbers = type_is_integer(type) || type == DK_FLOAT64 || type == DK_TEXT;
+    if (!column->rows || !may_hold_numbers || all->has_failed)
         return unnumbered;
     const struct numbering *known = node_map_get(&all->known, column, 0);
     return known ? *known : remember(all, column, find_of_column(all, column));

@@ -22,6 +22,7 @@ struct numbering {
     struct token origin; /* ids of the same origin can be compared */
     bool is_of_one_partition;
     bool has_copies; /* a step such as explode may have repeated rows, which then share an id */
+    uint64_t levels; /* of row keys: a bit for each level that has such numbers. They have no ids */
 };
 
 /* Remembers the answers, since expressions share nodes. */

@@ -236,6 +236,14 @@ static bool are_alike(struct numbering a, struct numbering b)
            !(a.is_of_one_partition && b.is_of_one_partition);
 }
 
+static bool is_complete(const struct col *index, struct numbering numbering)
+{
+    const struct rowset *rows = index->rows;
+    while (rows->is_beside)
+        rows = rows->left;
+    return index->kind == COL_INDEX && token_equal(rows->node.token, numbering.origin);
+}
+
 static dk_frame answer(dk_frame x, bool is_so)
 {
     return is_so ? x : frame_new(x.dk, SHAPE_FRAME, x.expression->rows, 0, NULL, NULL);
@@ -252,6 +260,8 @@ static dk_frame call_by_name(struct id_builder *builder, const char *name, const
         return answer(x, first.kind != NUMBERING_NONE && !first.is_of_one_partition);
     if (strcmp(name, "moved") == 0)
         return answer(x, first.kind != NUMBERING_NONE && first.kind != NUMBERING_BY_PARTITION);
+    if (strcmp(name, "complete") == 0)
+        return answer(x, has_ids(first) && is_complete(x.expression->columns[0], first));
     if (strcmp(name, "alike") == 0)
         return answer(x, are_alike(first, last));
     if (strcmp(name, "of") == 0 && has_ids(first))

@@ -7,10 +7,11 @@
 #include "frame/expr/expression.h"
 
 /* In front of one of these names, it asks dk_call() for row_ids_call(). `x` and `y` are series or
- * scalars, such as an index. The first three give `x` for yes, and a frame for no.
+ * scalars, such as an index. The first four give `x` for yes, and a frame for no.
  *
  *   restart(x)        Whether equal values of `x` may stand for different rows.
  *   moved(x)          Whether they are row numbers that have left their partitions.
+ *   complete(x)       Whether it is an index that still has every row of its origin.
  *   alike(x, y)       Whether both have ids, and these can be compared.
  *   of(x)             The ids, beside `x`.
  *   zip(frame, rows)  The columns of `frame` beside `rows`, whose partitions are as long.

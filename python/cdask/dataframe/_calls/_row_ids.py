@@ -76,6 +76,11 @@ def computed_ids(values: Any) -> Any:
     return ids.fillna(NO_ROW).compute().to_numpy("int64")
 
 
+def with_ids_as_values(values: Any) -> Any:
+    """ids_of(), with the name and class of `values`."""
+    return ids_of(values) if isinstance(values, ScalarBase) else values._of_values(ids_of(values).rename(values.name))
+
+
 def indexed_by_ids(rows: Any) -> Any:
     return with_index(rows, ids_of(index_of(rows)))
 
@@ -100,7 +105,27 @@ def warn_if_indexes_restart(what: str, *frames: Any) -> None:
     warn_if_restart(what, *map(index_if_lazy, frames))
 
 
-def looked_up(what: str, rows: Any, labels: Any, look_up: Callable[[Any, Any], Any]) -> Any:
+def compared(left: Any, right: Any) -> tuple[Any, Any]:
+    """The operands of a comparison."""
+    if are_alike(left, right):
+        return with_ids_as_values(left), with_ids_as_values(right)
+    warn_if_restart("the comparison", left, right)
+    return left, right
+
+
+def require_rows(index: Any, numbers: Any) -> None:
+    """Errors: KeyError, which names the row numbers that `index` lacks. A look-up by ids would name the ids."""
+    if holds("complete", index):
+        return
+    ours, theirs = ids_of(index), ids_of(numbers)
+    if isinstance(numbers, ScalarBase):
+        numbers, theirs = numbers.to_series(), theirs.to_series()
+    found = ours[ours.isin(theirs)]  # so that no hash table has all of the index
+    if len(missing := numbers[~theirs.isin(found)].compute()):
+        raise KeyError(f"{missing.tolist()} not found in axis")
+
+
+def looked_up(what: str, rows: Any, labels: Any, look_up: Callable[[Any, Any], Any], must_be_there: bool = False) -> Any:
     """look_up(rows, labels), a function that selects rows by index values, which may be the ends of a slice."""
     index = index_if_lazy(rows)
     ends = [labels.start, labels.stop] if isinstance(labels, slice) else [labels]
@@ -109,5 +134,7 @@ def looked_up(what: str, rows: Any, labels: Any, look_up: Callable[[Any, Any], A
     if not are_alike(index, *given):
         warn_if_restart(what, index, *given)
         return look_up(rows, labels)
+    if must_be_there and not isinstance(labels, slice):
+        require_rows(index, labels)
     ids = [None if one is None else computed_ids(one) for one in ends]
     return with_row_numbers(look_up(indexed_by_ids(rows), slice(ids[0], ids[1], labels.step) if len(ids) == 2 else ids[0]), rows)

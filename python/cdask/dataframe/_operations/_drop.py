@@ -10,6 +10,7 @@ from .._calls import _row_ids
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
 from .._expression._kinds import ScalarBase
+from ._duplicates_unique import distinct
 from ._isin import is_among
 from ._lazy_array import series_if_row_numbers
 
@@ -29,7 +30,7 @@ def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
         known = rows.index.to_series()
     is_named = is_among(known, labels)
     if must_be_there:
-        missing = set(labels) - set(known[is_named].unique())
+        missing = set(labels) - set(distinct(known[is_named]))
         if missing:
             raise KeyError(f"{list(missing)} not found in axis")
     return rows[~is_named]
@@ -37,12 +38,10 @@ def without_labels(rows: Any, labels: Any, must_be_there: bool) -> Any:
 
 def without_row_numbers(rows: Any, index: Any, numbers: Any, must_be_there: bool) -> Any:
     """The same for row numbers of the same rows.   Errors: KeyError."""
-    ours, theirs = _row_ids.ids_of(index), _row_ids.ids_of(numbers)
-    if isinstance(numbers, ScalarBase):
-        numbers, theirs = numbers.to_series(), theirs.to_series()
-    if must_be_there and len(missing := numbers[~theirs.isin(ours)].compute()):
-        raise KeyError(f"{missing.tolist()} not found in axis")
-    return rows[~ours.isin(theirs)]
+    if must_be_there:
+        _row_ids.require_rows(index, numbers)
+    ids = _row_ids.ids_of(numbers)
+    return rows[~_row_ids.ids_of(index).isin(ids.to_series() if isinstance(numbers, ScalarBase) else ids)]
 
 
 def drop(rows: Any, labels: Any, axis: Any, columns: Any, errors: str, index: Any) -> Any:

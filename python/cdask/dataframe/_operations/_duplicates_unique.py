@@ -43,6 +43,7 @@ def drop_duplicates(data: Any, subset: Any, split_out: Any, shuffle_method: str 
     from ._sorting import SHUFFLES
     refuse("drop_duplicates", {"shuffle_method": shuffle_method},
            shuffle_method=SHUFFLES)
+    warn_if_row_numbers("drop_duplicates()", data, subset)
     rows = with_unified(data, subset)
     if not rows._names():  # pandas keeps all rows then
         return rows.reset_index(drop=True) if ignore_index else rows.copy()
@@ -53,13 +54,18 @@ def drop_duplicates(data: Any, subset: Any, split_out: Any, shuffle_method: str 
 def duplicated(data: Any, subset: Any, keep: Any) -> Any:
     if _row_ids.are_alike(data, data):
         data = _row_ids.ids_of(data).rename(data.name)
-    _row_ids.warn_if_restart("duplicated()", data)
+    warn_if_row_numbers("duplicated()", data, subset)
     rows = with_unified(data, subset)
     if rows.ndim == 2:
         return new_series(_abi.dk_duplicated(rows._frame, compared(data, subset), kept(keep, KEEP)))
     if isinstance(subset, (str, bool)) and subset in KEEP:  # pandas' series have no `subset`
         subset, keep = None, subset
     return new_series(_abi.dk_duplicated(rows._frame, compared(data, subset), kept(keep, KEEP))).rename(rows.name)
+
+
+def warn_if_row_numbers(what: str, rows: Any, subset: Any) -> None:
+    names = _labels.listed(subset, rows) if rows.ndim == 2 else []
+    _row_ids.warn_if_restart(what, rows, *(rows[name] for name in checked(rows, names)))
 
 
 def with_unified(rows: Any, subset: Any) -> Any:
@@ -78,7 +84,11 @@ def compared(rows: Any, subset: Any) -> Any:
     return label_list(checked(rows, names))
 
 
-def unique(rows: Any, split_out: Any) -> Any:
+def distinct(rows: Any) -> Any:
     values = as_key(rows)
-    made = _abi.dk_drop_duplicates(values._frame, label_list(()), _abi.DK_KEEP_FIRST, True)
-    return spread_out(rows._like(made), split_out, rows.npartitions)
+    return rows._like(_abi.dk_drop_duplicates(values._frame, label_list(()), _abi.DK_KEEP_FIRST, True))
+
+
+def unique(rows: Any, split_out: Any) -> Any:
+    _row_ids.warn_if_restart("unique()", rows)
+    return spread_out(distinct(rows), split_out, rows.npartitions)

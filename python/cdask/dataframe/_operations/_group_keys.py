@@ -11,7 +11,6 @@ import pandas as pd
 from ... import _abi
 from ..._binding._lifetime import array_type
 from ..._conversion import _labels
-from .._calls import _row_ids
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._collections import Collection
 from .._expression._index_levels import level_called, level_names, levels_of, listed_keys
@@ -71,13 +70,6 @@ def key_of(rows: Any, by: Any, level: Any = None) -> Any:
 
 def keys_of(rows: Any, by: Any, level: Any) -> list[Series]:
     """All keys.   Errors: KeyError, TypeError, ValueError."""
-    keys = given_keys(rows, by, level)
-    if len(keys) == 1:  # beside another key, such as the path of a file, a row number may well identify a row
-        _row_ids.warn_if_restart("groupby()", *keys)
-    return keys
-
-
-def given_keys(rows: Any, by: Any, level: Any) -> list[Series]:
     if by is None and level is None:
         raise TypeError("You have to supply one of 'by' and 'level'")
     if by is None:

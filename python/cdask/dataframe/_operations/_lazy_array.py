@@ -127,6 +127,8 @@ def array_operator(name: str, is_reflected: bool = False) -> Callable:
     def method(self: Array, *other: Any) -> Any:
         if other and is_dask_array(other[0]) and (blocks := blocks_like(self, other[0])) is not None:
             return function(*other, blocks) if is_reflected else function(blocks, *other)
+        if name in ("eq", "ne", "lt", "le", "gt", "ge"):
+            _row_ids.warn_if_restart("the comparison", *map(series_if_row_numbers, (self, *other)))
         made = getattr(Delayed, f"__r{name}__" if is_reflected else f"__{name}__")(self, *other)
         operands = (*other, self) if is_reflected else (self, *other)
         found = derived(made, function, operands, functools.partial(is_broadcast_by_row, operands))

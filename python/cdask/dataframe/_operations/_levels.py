@@ -47,6 +47,7 @@ def labelled(rows: Any, levels: list[int], labels: tuple, drop_level: bool = Tru
     """The rows with these labels in these levels, which are left out then, unless there are no others, or a text means several
     times."""
     every = levels_of(rows)
+    _row_ids.warn_if_restart("selection by index values", *(every[level] for level in levels))
     spans = [span_meant(every[level], label) for level, label in zip(levels, labels, strict=True)]
     found = rows[functools.reduce(operator.and_, (every[level] == label if span is None else is_within(every[level], span)
                                                   for level, label, span in zip(levels, labels, spans, strict=True)))]
@@ -84,6 +85,7 @@ def between_labels(rows: Any, key: slice) -> Any:
         labels, levels = () if end is None else _labels.parts_of(end), levels_of(rows)
         if len(labels) > len(levels):
             raise KeyError(f"Key length ({len(labels)}) exceeds index depth ({len(levels)})")
+        _row_ids.warn_if_restart("loc[...]", *levels[:len(labels)])
         rows = rows[up_to(levels, labels, is_last)] if labels else rows
     return rows
 
@@ -95,7 +97,6 @@ def xs(rows: Any, key: Any, axis: Any = 0, level: Any = None, drop_level: bool =
     if _abi.dk_frame_index_nlevels(rows._frame) == 1 and isinstance(key, str) and (
             rows.index.dtype.kind == "M" or isinstance(rows._index_type, pd.PeriodDtype)):
         return rows.loc[key]
-    _row_ids.warn_if_indexes_restart("xs()", rows)
     places = list(range(len(labels)))
     if level is not None:
         places = [level_position(rows, one) for one in (level if isinstance(level, list) else [level])]

@@ -15,6 +15,7 @@ from ..._computing._steps import choose_rows_by_types
 from ..._conversion import _carried, _nested
 from ..._support._absent import missing
 from ..._support._pandas_versions import STR, is_str
+from .._calls import _row_ids
 from .._calls._arguments import operand
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._kinds import new_series
@@ -315,6 +316,8 @@ class Cutting:
             separator = operand(sep or "")
             frames = (_abi.dk_frame * (len(texts) + 1))(separator._frame, *(one._frame for one in texts))
             return type(series)(_abi.dk_call(b"str.join", frames, len(frames))).rename(series.name)
+        if any(isinstance(one, (pd.DataFrame, pd.Series)) for one in texts):
+            _row_ids.warn_if_indexes_restart("str.cat()", series)
         if join not in ("left", None) and not all(isinstance(one, type(series)) and is_beside(series, one) for one in texts):
             method, options = Method("str", "cat"), {"sep": sep, "na_rep": na_rep, "join": join}
             example = method(series._example(), _gather.with_rows_replaced(others, lambda one: one._example()), **options)

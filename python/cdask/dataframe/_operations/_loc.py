@@ -86,7 +86,7 @@ def rows_of(rows: Any, key: Any) -> Any:
         return rows[key]
     if isinstance(key, (list, np.ndarray, pd.Series, pd.Index)) and is_mask(key):
         return by_index_values(rows, key)
-    return _row_ids.looked_up("loc[...]", rows, key, by_index_values)
+    return _row_ids.looked_up("loc[...]", rows, key, by_index_values, must_be_there=True)
 
 
 def by_index_values(rows: Any, key: Any) -> Any:

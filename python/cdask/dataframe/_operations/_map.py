@@ -27,7 +27,7 @@ def map_series(column: Any, func: Any, options: dict[str, Any], meta: Any) -> An
     if is_series(func) and _row_ids.are_alike(column, _row_ids.index_if_lazy(func)):
         found = map_series(_row_ids.ids_of(column).rename(column.name), _row_ids.indexed_by_ids(func), options, meta)
         return column._of_values(found)
-    if is_series(func) or isinstance(func, pd.Series):
+    if is_series(func) or isinstance(func, (dict, pd.Series)):
         _row_ids.warn_if_restart("map()", column, _row_ids.index_if_lazy(func))
     (func,), options = copied_arguments((func,), options)
     column = beside_values(column, keys_of(func))

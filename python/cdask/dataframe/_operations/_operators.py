@@ -20,11 +20,11 @@ from ..._binding._lifetime import Handle
 from ..._support._pandas_versions import IS_NUMPY_1, IS_PANDAS_2
 from ...delayed import Delayed, delayed
 from .._calls._arguments import literal, operand, refuse_lazy
-from .._calls import _from_memory
+from .._calls import _from_memory, _row_ids
 from .._calls._gaps import ARROW_INTEGERS, NARROW, as_numbers, for_arithmetic, is_placeholder, places_with_gaps
 from .._calls._native import made_of
 from .._calls._stored_values import stored_value
-from .._expression._kinds import FrameBase, RowBase, RowsBase, SeriesBase, new_row
+from .._expression._kinds import FrameBase, RowBase, RowsBase, ScalarBase, SeriesBase, new_row
 from .._functions._dispatch import dispatch
 from .._functions import _level_alignment
 from .._functions import _checked_method
@@ -301,6 +301,8 @@ def or_by_pandas(operation, method):
             self, other = (with_common_dtype(one) if isinstance(one, RowBase) else one for one in (self, other))
         if type(other) in CONSTANTS and not is_comparison:
             return dispatch(lambda: method(self, other, *args, **kwargs), lambda: by_pandas(operation, self, other, args, kwargs))
+        if is_comparison and isinstance(other, (SeriesBase, ScalarBase)):
+            self, other = _row_ids.compared(self, other)
         if isinstance(self, SeriesBase) and isinstance(other, SeriesBase):
             self, other = paired_operands(self, other)
         if isinstance(other, DelayedTable):

@@ -7,6 +7,7 @@ import pandas as pd
 
 from ..._conversion import _labels
 from ...delayed import delayed
+from .._calls import _row_ids
 from .._support._mixed import DelayedTable
 
 
@@ -35,6 +36,7 @@ def pivoted(df: Any, index: list[Any], columns: list[Any], values: Any, aggfunc:
     if index and not columns and set(options) == {"observed"} and not has_lists(aggfunc):
         functions = aggfunc if isinstance(aggfunc, dict) else dict.fromkeys(wanted, aggfunc)
         return by_rows_only(df, index, functions, fill_value, options["observed"])
+    _row_ids.warn_if_restart("pivot_table()", *(df[name] for name in (*index, *columns)))
     given = {"index": index, "columns": columns, "values": wanted if isinstance(values, list) else values, "aggfunc": aggfunc,
              "fill_value": fill_value, **options}
     return DelayedTable(delayed(tabulated)(df[list(dict.fromkeys([*index, *columns, *wanted]))], given))

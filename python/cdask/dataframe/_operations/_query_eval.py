@@ -10,6 +10,7 @@ from typing import Any
 import pandas as pd
 
 from ..._binding._lifetime import Lazy
+from .._calls import _row_ids
 from .._calls._stored_values import class_stored_as, stored_value
 from .._expression._collections import Collection
 from .._expression._index_levels import levels_of
@@ -45,6 +46,7 @@ def queried(rows: Any, expr: str, *, method: str = "query", **kwargs: Any) -> An
     if not all(one.is_by_row() for one in conditions):
         raise NotImplementedError(f"{method}() can only work row by row here, and {expr!r} needs all rows: use df[...] with lazy "
                                   "columns, such as df[df.a.isin(df.b)] and df[df.a > df.a.mean()], or compute() first")
+    _row_ids.warn_if_restart(f"{method}()", *(level_named(rows, name) for one in conditions for name in one.compared_names()))
     if "None" not in expr and all(isinstance(one, (int, float, str)) and not is_null_constant(one) for one in variables.values()):
         return None
     lines: list[str] = []
@@ -90,8 +92,13 @@ def dtype_named(rows: Any, name: str) -> Any:
     """The dtype of a column or an index level; None: there is none of this name."""
     if name in rows._names():
         return rows._types()[rows._names().index(name)]
-    levels = levels_of(rows)
-    return next((level.dtype for level in levels if name == level.name or name == "index" and len(levels) == 1), None)
+    return getattr(level_named(rows, name), "dtype", None)
+
+
+def level_named(rows: Any, name: str) -> Any:
+    """None: the name is that of a column, or of nothing."""
+    levels = [] if name in rows._names() else levels_of(rows)
+    return next((level for level in levels if name == level.name or name == "index" and len(levels) == 1), None)
 
 
 def stored_constant(source: str, variables: dict[str, Any], dtype: Any) -> Any:
@@ -110,6 +117,10 @@ class Condition:
 
     def __init__(self, line: str, values: dict[str, Any]) -> None:
         self.line, self.tree, self.values = line, parsed(line), values
+
+    def compared_names(self) -> set[str]:
+        nodes = ast.walk(self.tree) if self.tree else ()
+        return {one.id.strip("`") for node in nodes for one in compared(node) if isinstance(one, ast.Name)}
 
     def with_stored_constants(self, rows: Any, earlier: list[str]) -> str:
         """The line with a new variable for each converted operand, since one @name may be compared with columns of several

@@ -6,7 +6,7 @@ from typing import Any
 from ..._conversion import _labels
 from .._calls import _row_ids
 from .._calls._same_rows import have_other_rows, named_like, numbered
-from .._expression._index_levels import level_names
+from .._expression._index_levels import level_called, level_names, levels_of
 from .._expression._kinds import RowsBase
 from .._functions import _level_alignment
 from . import _concat
@@ -14,22 +14,28 @@ from . import _concat
 KEY = "\x7frow id"
 
 
-def key_of(rows: Any, names: Any, is_index: bool) -> Any:
-    """The only key of one side of a join, if it can hold row numbers. Beside another key, they may well identify a row."""
-    if is_index:
-        return _row_ids.index_if_lazy(rows)
-    if len(names := _labels.listed(names)) != 1 or not _labels.is_label(names[0]):
+def key_named(rows: Any, name: Any) -> Any:
+    """None: it is neither a column nor a level, which the join reports."""
+    if not _labels.is_label(name):
         return None
-    if _labels.has(rows._names(), names[0]):
-        return rows[names[0]]
-    return _row_ids.index_if_lazy(rows) if level_names(rows) == names else None
+    if _labels.has(rows._names(), name):
+        return rows[name]
+    return level_called(rows, name) if _labels.has(level_names(rows), name) else None
+
+
+def keys_of(rows: Any, names: Any, is_index: bool) -> list[Any]:
+    """The keys of one side of a join."""
+    return levels_of(rows) if is_index else [key_named(rows, name) for name in _labels.listed(names)]
 
 
 def merged(left: Any, right: Any, how: str, names: list[Any], on_index: list[bool], **options: Any) -> Any:
     """merge() by row ids. None: the keys are no row numbers of the same rows, or the result would show those of a column in place
     of an index. `names` and `on_index` describe the keys of both sides."""
-    keys = list(map(key_of, (left, right), names, on_index))
-    if any(on_index) and _row_ids.are_alike(*keys):
+    if not any(on_index) and all(one is None for one in names):
+        names = [[name for name in left._names() if _labels.has(right._names(), name)]] * 2
+    left_keys, right_keys = map(keys_of, (left, right), names, on_index)
+    keys = [*left_keys, *right_keys]
+    if any(on_index) and len(left_keys) == len(right_keys) == 1 and _row_ids.are_alike(*keys):
         if all(on_index):
             ours, theirs = map(_row_ids.indexed_by_ids, (left, right))
             return _row_ids.with_row_numbers(ours.merge(theirs, how, left_index=True, right_index=True, **options), left, right)
