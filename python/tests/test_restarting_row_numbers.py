@@ -139,6 +139,9 @@ OTHER_LABELS = """
     df.index.map({1: 50})
     df.groupby({1: "a", 2: "b"}).y.sum()
     df.groupby([df.index, "shop"]).y.sum()
+    df.groupby(df.index // 5).y.sum()
+    df.groupby(lambda number: number % 2).y.sum()
+    df[df.index % 2 == 0]
     df.pivot_table(index=df.index, columns="shop", values="y")
     df.reset_index().pivot_table(index="index", columns="shop", values=["x", "y"])
     m.crosstab(df.index, df.shop)
@@ -296,6 +299,7 @@ def test_other_indexes_do_not_warn(folder, unique):
 
 @pytest.mark.parametrize("code", [
     "df.reset_index().shuffle('index')",
+    "df.index.is_monotonic_increasing",
     "df.groupby('shop').y.rolling(2).sum().loc['a']",
     "df.groupby('id').y.rolling(1).sum().loc[100]",
     "df.groupby('y').x.nlargest(1).groupby(level=0).sum()",

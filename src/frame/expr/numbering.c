@@ -339,6 +339,26 @@ static bool keeps_values(const struct col *call)
     return call->function->id == FUNCTION_ASTYPE && type_plain(call->type) != DK_TEXT;
 }
 
+/* Such as `index // 5`, which still says where a row is in its partition. */
+static bool shifts_or_bins(const struct col *call)
+{
+    enum function_id id = call->function->id;
+    bool is_arithmetic =
+        id == FUNCTION_ADD || id == FUNCTION_SUB || id == FUNCTION_FLOORDIV || id == FUNCTION_MOD;
+    return is_arithmetic && call->inputs[1]->kind == COL_LITERAL;
+}
+
+static struct numbering of_call(struct numberings *all, const struct col *call)
+{
+    if (call->function->id == FUNCTION_ROW_KEY_PART)
+        return of_row_key_part(all, call);
+    if (call->function->id == FUNCTION_ROW_KEY_CONCAT || call->function->joins_keys)
+        return of_row_key(all, call);
+    if (shifts_or_bins(call) && restarts_in_level(numbering_of_column(all, call->inputs[0]), 0))
+        return (struct numbering){.kind = NUMBERING_LOST};
+    return keeps_values(call) ? after_move(numbering_of_column(all, call->inputs[0])) : unnumbered;
+}
+
 static bool picks_one_value(enum agg agg)
 {
     return agg == AGG_FIRST || agg == AGG_LAST || agg == AGG_MIN || agg == AGG_MAX;
@@ -353,12 +373,7 @@ static struct numbering find_of_column(struct numberings *all, const struct col 
     case COL_CARRIED:
         return after_move(numbering_of_column(all, column->a));
     case COL_CALL:
-        if (column->function->id == FUNCTION_ROW_KEY_PART)
-            return of_row_key_part(all, column);
-        if (column->function->id == FUNCTION_ROW_KEY_CONCAT || column->function->joins_keys)
-            return of_row_key(all, column);
-        return keeps_values(column) ? after_move(numbering_of_column(all, column->inputs[0]))
-                                    : unnumbered;
+        return of_call(all, column);
     case COL_AGGREGATE:
         return picks_one_value((enum agg)column->number)
                    ? after_move(numbering_of_column(all, column->a))

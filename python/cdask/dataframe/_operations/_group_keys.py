@@ -11,6 +11,7 @@ import pandas as pd
 from ... import _abi
 from ..._binding._lifetime import array_type
 from ..._conversion import _labels
+from .._calls import _row_ids
 from .._calls._same_rows import is_beside, side_by_side
 from .._expression._collections import Collection
 from .._expression._index_levels import level_called, level_names, levels_of, listed_keys
@@ -52,6 +53,8 @@ def key_of(rows: Any, by: Any, level: Any = None) -> Any:
         return time_key(key, by) if is_time_grouper(by) else key
     if callable(by) or isinstance(by, Mapping):
         if len(levels := levels_of(rows)) == 1:
+            if callable(by):  # map() warns of a dict
+                _row_ids.warn_if_restart("groupby()", levels[0])
             return levels[0].map(by)
         return (_concat.index_objects(rows) if level is None else level_called(rows, level)).map(by)
     if isinstance(by, Collection) and hasattr(type(by), "get_level_values"):

@@ -3,6 +3,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._calls._row_ids import row_numbers_as_values
+
 
 def in_order(column: Any, fits: Any) -> Any:
     """Whether each value fits to the one before it. The first has none, and one that is missing fits to none."""
@@ -10,4 +12,6 @@ def in_order(column: Any, fits: Any) -> Any:
     if column.dtype == "category" and not column.cat.ordered:  # pandas compares their codes
         column = column.cat.codes
     is_first = column.isna().shift().isna()
-    return (~(is_first & column.notna() | fits(column, column.shift()).fillna(False))).sum() == 0
+    with row_numbers_as_values():
+        is_fitting = fits(column, column.shift())
+    return (~(is_first & column.notna() | is_fitting.fillna(False))).sum() == 0
