@@ -74,6 +74,8 @@ SAME_DATAFRAME = """
     df.loc[df.groupby("shop").x.idxmin().values, ["id"]]
     df.loc[df[df.y > 10].groupby(["shop", df.y % 2]).agg(at=("x", "idxmax"))["at"].dropna()]
     df.loc[df.groupby("shop").x.transform("idxmax")]
+    df.loc[df.groupby(df.shop.astype("category"), observed=True).x.idxmax()]
+    df.loc[df.assign(bin=m.cut(df.y, [-1, 20, 50])).groupby("bin", observed=False, as_index=False).agg(at=("x", "idxmin"))["at"]]
     df.loc[df.x.idxmax():]
     df.loc[df[df.x < 0].index]
     df.loc[df.x.abs().sort_values(ascending=False, kind="stable").index]

@@ -12,6 +12,7 @@ from ..._conversion import _axes, _labels
 from ..._conversion._dtypes import knows_categories, lists_categories
 from ..._conversion._retyping import multi_index, with_categories
 from ..._support._pandas_versions import IS_PANDAS_2, is_str
+from .._calls import _row_ids
 from .._calls._arguments import operand
 from .._calls._gaps import with_new_gaps
 from .._calls._native import made_of, native_concat
@@ -146,6 +147,9 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
         if grid := grid_of(groups, is_sorted_later=True):
             made, categories = grid.completed(made, of_nothing), grid.categories
         return in_order_of_categories(groups, made, categories)
+    has_gaps = is_unobserved(groups, groups._keys[0])
+    if not (has_gaps and any(one is not None for one in of_nothing)) and any(_row_ids.are_alike(one, one) for one in columns):
+        return labelled_by_join(groups, made, "left" if has_gaps else "inner")
     rows = beside(columns) if columns else made
     others = [categories[0], strings_of(categories[0]), *([] if are_sorted(groups) else [first_places(groups)])]
     function = Labelled(groups, names, isinstance(made, SeriesBase), of_nothing)
@@ -154,6 +158,17 @@ def labelled(groups: Any, made: Any, of_nothing: list[Any]) -> Any:
         types = dict(zip(names, (column.dtype for column in columns)))
         result = with_new_gaps(result.astype(types if isinstance(result, FrameBase) else columns[0].dtype))
     return _level_categories.with_known_index(result, groups._keys[0]) if function.as_index else result
+
+
+def labelled_by_join(groups: Any, made: Any, how: str) -> Any:
+    """The same for one categorical key. pandas gets only the positions of the aggregates, since row numbers that pass through a
+    function lose their ids."""
+    columns = columns_of(made)
+    places = positions_of(columns[0]).rename("place")
+    table = side_by_side([places, *columns], ["place", *map(str, range(len(columns)))]).set_index("place", sort=False)
+    joined = labelled(groups._with(as_index=True), places, []).to_frame().join(table, on="place", how=how)
+    result = named_like(made, columns_of(joined)[1:])
+    return result if groups._options.get("as_index", True) else with_keys_as_columns(result)
 
 
 def without_aggregates(groups: Any) -> Any:
