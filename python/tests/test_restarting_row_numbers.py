@@ -75,7 +75,7 @@ SAME_DATAFRAME = """
     df.loc[df[df.y > 10].groupby(["shop", df.y % 2]).agg(at=("x", "idxmax"))["at"].dropna()]
     df.loc[df.groupby("shop").x.transform("idxmax")]
     df.loc[df.groupby(df.shop.astype("category"), observed=True).x.idxmax()]
-    df.loc[df.assign(bin=m.cut(df.y, [-1, 20, 50])).groupby("bin", observed=False, as_index=False).agg(at=("x", "idxmin"))["at"]]
+    df.loc[df.assign(k=m.cut(df.y, [-1, 20, 50])).groupby("k", observed=False, as_index=False).agg(at=("x", "idxmin"))["at"]]
     df.loc[df.x.idxmax():]
     df.loc[df[df.x < 0].index]
     df.loc[df.x.abs().sort_values(ascending=False, kind="stable").index]
@@ -262,7 +262,8 @@ def test_two_partitions_are_paired_by_their_row_numbers(folder):
     assert cells(got) == cells(first[["id"]].join(second.y)) and not advice
 
 
-@pytest.mark.parametrize("code", ["rest.drop(labels)", "rest.loc[labels]", "rest.loc[labels.min()]", "rest.at[labels.min(), 'y']"])
+@pytest.mark.parametrize("code", ["rest.drop(labels)", "rest.loc[labels]", "rest.loc[labels.min()]",
+                                  "rest.at[labels.min(), 'y']"])
 def test_errors_name_the_rows_that_are_missing(folder, code):
     df = csv(folder)
     with pytest.raises(KeyError, match=r"\[2\] not found"):
