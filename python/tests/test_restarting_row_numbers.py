@@ -289,6 +289,8 @@ def test_every_source_warns(folder, source):
     lambda folder: dd.read_csv(f"{folder}/0.csv").repartition(npartitions=2),
     lambda folder: dd.read_parquet(f"{folder}/all.pq", split_row_groups=True),
     lambda folder: dd.from_pandas(whole(), npartitions=3).map_partitions(unchanged).persist(),
+    lambda folder: dd.from_map(unchanged, [whole()[:9], whole()[9:]], meta=whole()[:0], divisions=[0, 9, 23]),
+    lambda folder: dd.from_delayed([dd.delayed(unchanged)(one) for one in (whole()[:9], whole()[9:])], whole()[:0], [0, 9, 23]),
     lambda folder: csv(folder).partitions[1],
     lambda folder: csv(folder).head(5, compute=False),
     lambda folder: csv(folder).set_index("y"),

@@ -268,6 +268,8 @@ static struct numbering of_operator(struct numberings *all, const struct rowset 
     struct numbering before = of_input_indexes(all, regroup);
     if (!operator_passes_columns(step))
         return after_opaque_step(before, rows->node.token);
+    if (before.kind == NUMBERING_BY_PARTITION && step->listing == LISTS_EACH && rows->table)
+        return unnumbered; /* divisions that the user has given say that no value restarts */
     before.is_of_one_partition |=
         before.kind == NUMBERING_BY_PARTITION && reads_one_partition(rows);
     before.has_copies |= step->repeats_rows || step->kind == OPERATOR_JOIN;
