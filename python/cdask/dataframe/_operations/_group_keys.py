@@ -53,6 +53,8 @@ def key_of(rows: Any, by: Any, level: Any = None) -> Any:
         return time_key(key, by) if is_time_grouper(by) else key
     if callable(by) or isinstance(by, Mapping):
         if len(levels := levels_of(rows)) == 1:
+            if callable(by):  # map() warns of a dict
+                _row_ids.warn_if_restart("groupby()", levels[0])
             return levels[0].map(by)
         return (_concat.index_objects(rows) if level is None else level_called(rows, level)).map(by)
     if isinstance(by, Collection) and hasattr(type(by), "get_level_values"):
@@ -71,13 +73,6 @@ def key_of(rows: Any, by: Any, level: Any = None) -> Any:
 
 def keys_of(rows: Any, by: Any, level: Any) -> list[Series]:
     """All keys.   Errors: KeyError, TypeError, ValueError."""
-    keys = given_keys(rows, by, level)
-    if len(keys) == 1:  # beside another key, such as the path of a file, a row number may well identify a row
-        _row_ids.warn_if_restart("groupby()", *keys)
-    return keys
-
-
-def given_keys(rows: Any, by: Any, level: Any) -> list[Series]:
     if by is None and level is None:
         raise TypeError("You have to supply one of 'by' and 'level'")
     if by is None:
