@@ -5,6 +5,7 @@ import dask.dataframe
 import numpy as np
 import pandas as pd
 import pytest
+from versions import PANDAS
 
 import cdask.dataframe as dd
 
@@ -55,11 +56,14 @@ def test_units(unit, zone):
         assert_cut_as_in_dask(rows_from("2024-03-08 05:20", zone, unit=unit), freq)
 
 
-@pytest.mark.parametrize("freq", ["7h", "D", "MS"])
-def test_times_beyond_the_range_of_nanoseconds(freq):
+@pytest.mark.parametrize(("freq", "wanted"), [
+    ("7h", [1, 0, 0, 1, 0, 1, 0, 1, 0, 0, 1, 0, 1]), ("D", [2, 1, 1, 2]), ("MS", [3, 3])])
+def test_times_beyond_the_range_of_nanoseconds(freq, wanted):
     rows = pd.DataFrame({"n": range(6)}, pd.date_range("2500-01-30 05:00", periods=6, freq="17h", unit="s"))
-    found, wanted = (module.from_pandas(rows, npartitions=2).repartition(freq=freq) for module in (dd, dask.dataframe))
-    assert (found.divisions, sizes(found)) == (wanted.divisions, sizes(wanted))
+    found = dd.from_pandas(rows, npartitions=2).repartition(freq=freq)
+    assert sizes(found) == wanted
+    if PANDAS >= (3, 0):  # before, Dask raises an error
+        assert found.divisions == dask.dataframe.from_pandas(rows, npartitions=2).repartition(freq=freq).divisions
 
 
 @pytest.mark.parametrize(("start", "zone", "freq"), [

@@ -78,10 +78,11 @@ def calendar_divisions(divisions: Sequence[Any], offset: Any) -> list[Any]:
     """The first and the last division, and the times between them on which the offset falls. As in Dask, weeks and months begin
     at the first one's time of day. The last one is there twice if a partition of its own begins with it."""
     first, last = divisions[0], divisions[-1]
+    unit = None if pd.Timestamp.min.year < first.year <= last.year < pd.Timestamp.max.year else first.unit  # pandas 2 takes ns
     if length_of(offset):
-        inner = pd.date_range(first.ceil(offset), last, freq=offset)
+        inner = pd.date_range(first.ceil(offset), last, freq=offset, unit=unit)
     else:
-        inner = pd.date_range(first.tz_localize(None), last.tz_localize(None), freq=offset)
+        inner = pd.date_range(first.tz_localize(None), last.tz_localize(None), freq=offset, unit=unit)
         inner = inner.tz_localize(first.tz, ambiguous=np.ones(len(inner), bool), nonexistent="shift_forward")
         inner = inner.unique().sort_values()
     return [first, *inner[(first < inner) & (inner <= last)], last]
