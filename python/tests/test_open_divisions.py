@@ -269,6 +269,32 @@ def test_threads_share_a_dataframe():
     assert [(len(index), index.is_monotonic_increasing) for index in found] == [(30, True)] * 15
 
 
+def test_other_divisions_leave_the_corrected_types_of_later_functions():
+    kept = IDS[:10]
+    df = chosen_by(kept).set_index("id").map_partitions(lambda part: part.assign(n=part.n / 2), meta=META.set_index("id"))
+    with pytest.warns(UserWarning, match="meta"):
+        df.compute()
+    kept[:] = IDS
+    assert df.compute().n.tolist() == (DATA.n / 2).tolist()
+
+
+def test_a_type_is_corrected_after_another_thread_has_found_other_divisions():
+    kept, lock = IDS[:10], threading.Lock()
+
+    def halved(part):
+        if lock.acquire(blocking=False):
+            kept[:] = IDS
+            other = threading.Thread(target=lambda: df.compute(scheduler="sync"))
+            other.start()
+            other.join()
+        return part.assign(n=part.n / 2)
+
+    df = chosen_by(kept).set_index("id").map_partitions(halved, meta=META.set_index("id"))
+    with pytest.warns(UserWarning, match="meta"):
+        found = df.compute(scheduler="sync")
+    assert len(found) in (10, 60) and found.n.tolist() == (DATA.n / 2).tolist()[:len(found)]
+
+
 @pytest.mark.parametrize(("options", "message"), [({"sorted": True}, "not sorted"), ({"divisions": [5, 59]}, "would be lost")])
 def test_the_computation_checks_the_keys(options, message, tmp_path):
     df = lazy().map_partitions(noting(tmp_path / "calls"), meta=META).set_index("key", **options)

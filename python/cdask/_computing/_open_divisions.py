@@ -77,9 +77,9 @@ def find(step: Step, scheduler: Any, computes: bool) -> None:
     refresh(step)
     with step.lock:
         version, outputs, were_found = step.version, step.outputs, step.divisions.are_found
-        own.divided[step], own.keeps_all, step.is_stale = computes, computes, True
+        own.divided[step], own.keeps_all = computes, computes
         try:
-            step.update()
+            step.update(divides=True)
         except BaseException:
             del own.divided[step]
             step.divisions.are_found, step.is_stale = were_found, False
@@ -87,7 +87,7 @@ def find(step: Step, scheduler: Any, computes: bool) -> None:
         finally:
             own.keeps_all = False
         if expressions_of(outputs) == expressions_of(step.outputs):
-            step.version, step.outputs = version, outputs
+            step.version, step.outputs, step.last_retyped = version, outputs, min(step.last_retyped, version)
         else:
             Guess.corrections += 1
     if computes:

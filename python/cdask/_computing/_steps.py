@@ -121,6 +121,7 @@ class Step:
             type(one).__module__.startswith("cdask.") for one in functions)
         self.is_deferred = False  # it has made up a type, and reads the rows that show the real one when a computation begins
         self.last_provisional = -1  # of its versions
+        self.last_retyped = 0  # the later ones differ from it only in their divisions
 
     @property
     def is_provisional(self) -> bool:
@@ -183,12 +184,15 @@ class Step:
             self.may_relabel = "numeric_only" in self.arguments[1] or any(
                 (labels := labels_of(one)) is not None and labels not in map(labels_of, inputs) for one in outputs)
 
-    def update(self) -> None:
-        """Makes the call again, if its inputs or guesses have changed."""
+    def update(self, divides: bool = False) -> None:
+        """Makes the call again, if its inputs or guesses have changed, or if it `divides` its rows anew. Other divisions leave the
+        guesses alone, since another thread's computation may be about to correct them."""
         before = [one.thing for one in self.inputs]
-        if any([one.update() for one in self.inputs]):  # noqa: C419 - each is updated
+        outdated = [origin for one in self.inputs if (origin := one.origin) and one.update()]
+        if any(origin.version < origin.step.last_retyped for origin in outdated):
             self.guesses, self.is_stale = {key: guess for key, guess in self.guesses.items() if guess.is_probed}, True
         self.is_stale |= not all(guess.is_used for guess in self.guesses.values())
+        retypes, self.is_stale = self.is_stale, self.is_stale or bool(outdated) or divides
         if not self.is_stale or self.recorder is None:
             return
         if self.futures and not self.take_over():
@@ -217,6 +221,7 @@ class Step:
         if journal().is_early and not self.futures and len(journal().runs) > nruns and not journal().stop():
             advise(f"a call has read rows to find its type: pass meta= to it, or call persist() on its input. {REPEATS}")
         self.last_provisional = self.version + 1 if self.is_provisional else self.last_provisional
+        self.last_retyped = self.version + 1 if retypes else self.last_retyped
         self.guesses = {key: guess for key, guess in self.guesses.items() if guess.is_used or not guess.is_probed}
         self.outputs, self.is_stale = [*things.values(), *outputs_in(made)], False
         self.version += 1
