@@ -264,6 +264,29 @@ def test_the_ends_of_a_reduction_can_still_be_computed():
     assert df.sum().groupby([0, 0, 1]).head(1).sum().compute() == 14
 
 
+@pytest.mark.filterwarnings("ignore:The inplace keyword")
+def test_methods_of_the_ends_can_still_be_computed():
+    df = dd.from_pandas(ROWS, 2)
+    for method in (lambda rows: rows.sum().head(2).sum(), lambda rows: rows.count().tail(2).add(1).max(),
+                   lambda rows: rows.assign(t=pd.Timestamp(0)).describe().head(3).round(1),
+                   lambda rows: rows.sum().head(2).to_frame("n").sum()):
+        found, expected = method(df), method(ROWS)
+        assert repr(found) == repr(expected) and isinstance(found, type(expected))
+        for plain in found.compute(), found.persist().compute(scheduler="sync"), pickle.loads(pickle.dumps(found)):
+            assert repr(plain) == repr(expected) and type(plain) is type(expected)
+    first = df.sum().head(2)
+    assert (df.c + first.sum()).compute().tolist() == [14, 13, 12, 11] and first.tolist() == [4, 6]
+    first.drop("a", inplace=True)
+    assert first.copy().compute().to_dict() == {"b": 6}
+
+
+@pytest.mark.filterwarnings("ignore:The inplace keyword")
+def test_a_change_in_place_rounds_no_integer():
+    largest = dd.from_pandas(pd.DataFrame({"name": ["a", "b"], "id": [1, 2**60 + 1], "share": [0.5, 1.5]}), 2).max()
+    largest.drop("name", inplace=True)
+    pd.testing.assert_series_equal(largest.compute(), pd.Series({"id": 2**60 + 1, "share": 1.5}, dtype=object), check_exact=True)
+
+
 def test_the_function_to_orc(tmp_path):
     dd.to_orc(dd.from_pandas(ROWS).sum().to_frame("n"), tmp_path, write_index=False)
     assert dd.read_orc(tmp_path).n.compute().tolist() == ROWS.sum().tolist()

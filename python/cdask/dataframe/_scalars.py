@@ -212,7 +212,9 @@ def named_row(convert: Any, name: Any, table: pd.DataFrame) -> pd.Series:
 
 def row_of(series: pd.Series) -> Row:
     table = series.to_frame().T.reset_index(drop=True)
-    return _scalar_results.reduced(_from_memory.from_pandas(table.infer_objects()), "first")._named(series.name)
+    if first_row(typed := table.infer_objects()).dtype == series.dtype:  # else integers beside floats would be rounded
+        table = typed
+    return _scalar_results.reduced(_from_memory.from_pandas(table), "first")._named(series.name)
 
 
 def has_one_dtype(row: "Row") -> bool:

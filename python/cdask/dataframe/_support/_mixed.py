@@ -16,6 +16,7 @@ from ..._support._shown import structure_of, well_formed
 from ..._support._shown_values import or_of_value
 from ..._support._upcalls import Upcall
 from ...delayed import Delayed, DelayedAttribute, delayed
+from ._computed import computable
 
 # The methods that are called for their effect, so that nobody computes their result.
 OUTPUTS = frozenset("""boxplot hist info plot to_clipboard to_csv to_delta to_excel to_feather to_hdf to_html to_iceberg to_json
@@ -136,10 +137,7 @@ def end_of(table: Any, name: str, /, n: int = 5, npartitions: int = 1, compute: 
     if not compute:
         return as_table(delayed(end_and_kind, name)(table, name, n)[0])
     made, is_of_rows = delayed(end_and_kind, name)(table, name, n).compute()
-    if not is_of_rows:
-        return as_table(delayed(made))
-    vars(made)["compute"] = vars(made)["persist"] = lambda **options: made  # programs for earlier releases call them
-    return made
+    return computable(made) if is_of_rows else as_table(delayed(made))
 
 
 def end_and_kind(table: Any, name: str, n: int) -> tuple[Any, bool]:
