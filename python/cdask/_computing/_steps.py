@@ -185,8 +185,8 @@ class Step:
                 (labels := labels_of(one)) is not None and labels not in map(labels_of, inputs) for one in outputs)
 
     def update(self, divides: bool = False) -> None:
-        """Makes the call again, if its inputs or guesses have changed, or if it `divides` its rows anew. Other divisions leave the
-        guesses alone, since another thread's computation may be about to correct them."""
+        """Makes the call again, if its inputs or guesses have changed, or if it `divides` its rows anew. Other divisions leave
+        the guesses alone, since another thread's computation may be about to correct them."""
         before = [one.thing for one in self.inputs]
         outdated = [origin for one in self.inputs if (origin := one.origin) and one.update()]
         if any(origin.version < origin.step.last_retyped for origin in outdated):

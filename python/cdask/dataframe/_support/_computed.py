@@ -19,7 +19,8 @@ def computable(value: Any) -> Any:
         own.update({name: functools.partial(call, method, value) for name, method in methods_of(value.ndim).items()})
         own["compute"] = own["persist"] = functools.partial(itself, value)
     elif isinstance(value, np.number) and value.dtype.kind in "iuf":
-        return computable_number(value.dtype.type)(value)
+        kind: Any = value.dtype.type
+        return computable_number(kind)(value)
     return value
 
 
