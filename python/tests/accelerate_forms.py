@@ -165,7 +165,7 @@ FORMS["_resample"] = """
 FORMS["_rows"] = """
     df[df.x > 1]; df.loc[df.flag, ["s"]]; known.loc[low:high]; df.query("n > 0 and s != 'ab'"); df.dropna(subset=["x"])
     df.x.dropna(); df.sort_values("id"); df.set_index("t"); one.head(3, compute=False); one.tail(2, compute=False)
-    from_files.tail(2)
+    from_files.tail(2); (sums := df[["x", "y"]].cumsum())[sums > 1]
     df.sort_values(["k", "id"]).head(7, compute=False); df.nlargest(4, "id"); df.id.nsmallest(3)
     dd.concat([df, df, df]).repartition(npartitions=2).pipe(gaining).map_partitions(same); one; dd.concat([df, df])
     dd.concat([df, df]).pipe(gaining).map_partitions(same); df[["x", "y"]][df[["x", "y"]] > 1]
