@@ -142,6 +142,11 @@ OTHER_LABELS = """
     df.groupby({1: "a", 2: "b"}).y.sum()
     df.groupby([df.index, "shop"]).y.sum()
     df.groupby(df.index // 5).y.sum()
+    df.groupby("shop")[["id", "x"]].apply(lambda group: group.loc[[group.x.idxmin()]])
+    df.groupby("shop")[["id", "x"]].apply(lambda group: group.loc[group.x.idxmin()])
+    df.groupby("shop")[["id", "x"]].apply(lambda group: group.id[group.x.idxmin()], meta=("id", int))
+    df.groupby("shop").x.transform(lambda values: values.drop(values.index[0]).mean())
+    df.groupby("shop").x.agg(lambda values: values.drop(values.idxmax()).sum())
     df.groupby(lambda number: number % 2).y.sum()
     df[df.index % 2 == 0]
     df.pivot_table(index=df.index, columns="shop", values="y")
@@ -305,6 +310,7 @@ def test_other_indexes_do_not_warn(folder, unique):
 @pytest.mark.parametrize("code", [
     "df.reset_index().shuffle('index')",
     "df.index.is_monotonic_increasing",
+    "df.groupby('shop')[['id', 'x']].apply(lambda group: group.loc[group.x > 0].drop(columns='x'))",
     "df.groupby('shop').y.rolling(2).sum().loc['a']",
     "df.groupby('id').y.rolling(1).sum().loc[100]",
     "df.groupby('y').x.nlargest(1).groupby(level=0).sum()",

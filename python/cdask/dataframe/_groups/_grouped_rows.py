@@ -34,6 +34,7 @@ from .._types._level_categories import remember
 from ._group_builtins import applied_by_builtin, unique_values
 from ._group_counts import value_counts
 from ._group_labels import are_plain, are_sorted, as_visited, has_categories, row_key_of
+from ._group_lookups import warn_of_lookups
 from ._group_matrices import correlations, covariances
 from ._group_order import IS_REAL, POSITION, NumberedGroups, in_order_of_rows, with_positions, with_sort_keys
 from ._group_partials import COUNT, PartialResults, unnamed, widened
@@ -466,6 +467,7 @@ def partials_of(function: Called) -> PartialResults | None:
 
 def by_group(groups: Any, function: Called, is_sorted: bool, meta: Any, finish: Callable[[Any], Any]) -> Any:
     """finish() of what pandas makes of the groups of each partition."""
+    warn_of_lookups(groups._rows, *function.calls[0])
     # The order of categories or of first rows is not that of the keys, and pandas orders counts, which are those of Python
     # objects here, among all groups. Such results have one partition.
     is_whole = is_sorted and (function.calls[0][0] == "value_counts" or not are_plain(groups))
