@@ -261,6 +261,17 @@ def test_an_index_that_a_function_has_set_is_looked_up_as_it_is(folder):
     assert got.index.tolist() == (got.id * -2**33 + 2**40).tolist()
 
 
+def test_row_numbers_that_were_stored_match_as_in_pandas_and_warn(tmp_path):
+    for name, parts in {"restarting": parts_of(), "unique": [whole()[::2], whole()[1::2]]}.items():
+        (tmp_path / name).mkdir()
+        for i, part in enumerate(parts):
+            part.to_parquet(tmp_path / name / f"{i}.parquet", index=True)
+        df, expected = dd.read_parquet(tmp_path / name), pd.read_parquet(tmp_path / name)
+        got, advice = advice_of(lambda df=df: df.drop(df[df.x < 0].index).compute())
+        assert cells(got) == cells(expected.drop(expected[expected.x < 0].index))
+        assert bool(advice) == (name == "restarting")
+
+
 def test_two_partitions_are_paired_by_their_row_numbers(folder):
     df, (first, second, _) = csv(folder), parts_of()
     got, advice = advice_of(lambda: df.partitions[0][["id"]].join(df.partitions[1].y).compute())

@@ -136,6 +136,9 @@ struct source_type {
     int32_t (*labels)(const struct source *self, const char **name);
     /* Whether that column numbers the rows of several files, each from 0.   NULL: never. */
     bool (*labels_restart)(const struct source *self);
+    /* Whether it holds integers without a name, and two files begin with the same one, as when
+     * such row numbers were stored.   NULL: never. */
+    bool (*labels_repeat)(const struct source *self);
 
     /* The file of a partition, from 0, and which of the file's partitions it is. Partitions of a
      * file are one after another. */

@@ -175,6 +175,9 @@ static struct numbering of_source(const struct rowset *rows)
         persisted.origin = rows->node.token;
     if (persisted.kind != NUMBERING_NONE)
         return persisted;
+    /* pandas reads the same duplicates, so it has no other rows to give. */
+    if (source->type->labels_repeat && source->type->labels_repeat(source))
+        return (struct numbering){.kind = NUMBERING_LOST};
     bool restarts =
         rows->numbered || (source->type->labels_restart && source->type->labels_restart(source));
     return restarts ? begun_at(rows) : unnumbered;

@@ -111,3 +111,40 @@ dk_status parquet_find_divisions(struct parquet_source *source, dk_error *err)
     source->is_ordered = source->divisions != NULL;
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
+
+/* ---- repeated labels ---- */
+
+#define COMPARED_FILES_MAX 32
+
+/* Of the file's first row group. */
+static bool find_least_label(const struct parquet_column *labels, const struct parquet_file *file,
+                             int64_t *out)
+{
+    const struct parquet_footer *footer = atomic_load(&file->footer);
+    const struct parquet_field *field =
+        footer && footer->ngroups ? parquet_footer_find(footer, labels->name, labels->at) : NULL;
+    if (!field || field->is_nested || !footer->groups[0].nrows)
+        return false;
+    const struct parquet_chunk *chunk = &footer->groups[0].chunks[field->chunk];
+    return chunk->has_exact_bounds &&
+           parquet_read_bound(field->element, DK_INT64, chunk->statistics.min, out);
+}
+
+bool parquet_index_repeats(const struct parquet_source *source)
+{
+    const struct parquet_column *labels =
+        source->labels < 0 || source->labels_name ? NULL : &source->columns[source->labels];
+    if (!labels || labels->place != PLACE_FILE || labels->type != DK_INT64)
+        return false;
+    int64_t least[COMPARED_FILES_MAX];
+    int32_t count = 0;
+    for (int32_t i = 0; i < source->nfiles && i < COMPARED_FILES_MAX; i++) {
+        if (!find_least_label(labels, &source->files[i], &least[count]))
+            continue;
+        for (int32_t earlier = 0; earlier < count; earlier++)
+            if (least[earlier] == least[count])
+                return true;
+        count++;
+    }
+    return false;
+}

@@ -204,6 +204,8 @@ dk_status parquet_find_columns(struct parquet_source *source, const dk_warnings 
 
 /* Finds the divisions, if they are known of a column that is the index.   (divisions.c) */
 dk_status parquet_find_divisions(struct parquet_source *source, dk_error *err) DK_NODISCARD;
+/* labels_repeat() of io/source.h, by the statistics of the first files. (divisions.c) */
+bool parquet_index_repeats(const struct parquet_source *source);
 
 /* parquet_files.put and .get.   (transfer.c) */
 dk_status parquet_source_put(const struct source *self, struct writer *out,

@@ -286,6 +286,11 @@ static bool labels_restart(const struct source *self)
     return nstarts > 1;
 }
 
+static bool labels_repeat(const struct source *self)
+{
+    return parquet_index_repeats(parquet_of(self));
+}
+
 static int32_t file_of_partition(const struct source *self, int32_t partition, int32_t *nth)
 {
     const struct parquet_source *source = parquet_of(self);
@@ -442,6 +447,7 @@ const struct source_type parquet_files = {
     .field = parquet_struct_field,
     .labels = find_labels,
     .labels_restart = labels_restart,
+    .labels_repeat = labels_repeat,
     .file_of = file_of_partition,
     .rows_of = rows_of_partition,
     .row_nbytes = stored_row_nbytes,
