@@ -274,7 +274,8 @@ static bool read_description(dk_value map, struct description *out)
     return is_null_or(map, POSITIONAL, DK_KIND_BOOL) && is_null_or(map, HAD_NULLS, DK_KIND_LIST) &&
            is_null_or(map, FIELD_BOUNDS, DK_KIND_LIST) &&
            is_null_or(map, UNSEEN_NULLS, DK_KIND_LIST) &&
-           is_null_or(map, INTEGER_KEYS, DK_KIND_LIST) && is_null_or(map, LINEAGE, DK_KIND_LIST);
+           is_null_or(map, INTEGER_KEYS, DK_KIND_LIST) && is_null_or(map, LINEAGE, DK_KIND_LIST) &&
+           is_null_or(map, NUMBERING, DK_KIND_LIST);
 }
 
 /* The partitions of a frame that is in pieces may also come whole. */
