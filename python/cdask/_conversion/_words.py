@@ -6,6 +6,8 @@ src/column/kernels/cast/category.h describes such words.
 from __future__ import annotations
 
 import datetime
+import re
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -13,11 +15,12 @@ import pyarrow as pa
 
 from .._support._pandas_versions import STR
 from . import _carried, _objects
-from ._batches import plain_values
+from ._batches import plain_values, taken_batch
 
 FOREIGN, MARK = "\x03~", "\x03"
 LEAST = np.uint64(1 << 63)  # the bit of the sign
 DIGITS = 16
+HEAD = re.compile(MARK + r"([a-z](\+\d+)?:|~(?!object\|)[^|]*\|[^|]*\|)")  # tells the type, except of strings and objects
 OBJECT = FOREIGN + "object|"
 MIXED = ("mixed", "mixed-integer", "decimal", "bytes", "complex", "unknown-array")  # as pandas infers them
 OF_OBJECTS = (*MIXED, "time", "interval", "period")
@@ -79,21 +82,44 @@ def categories_of(words: pd.Index) -> pd.Index:
     return pd.IntervalIndex.from_arrays(left, right, kind)  # type: ignore[arg-type]
 
 
-def may_be_foreign(words: pa.Array) -> bool:
+def decoded(words: list[str]) -> list[Any]:
+    """The values of words with the same HEAD."""
+    from ._arrow import table
+    return list(categorical(taken_batch(table(pd.Series(pd.Categorical(words, words))))[0].column(0)))
+
+
+def of_several_types(words: pd.Index) -> pd.Index:
+    """categories_of() for partitions whose categories had different types, which the library leaves encoded.
+    Errors: TypeError, it has told equal values apart."""
+    groups: dict[str | None, list[str]] = {}
+    for word in words:
+        groups.setdefault((head := HEAD.match(word)) and head[0], []).append(word)
+    if len(groups) == 1:
+        return categories_of(words)
+    values = {word: value for head, some in groups.items()
+              for word, value in zip(some, decoded(some) if head else categories_of(pd.Index(some)), strict=True)}
+    if not (made := pd.Index([values[word] for word in words], dtype=object, tupleize_cols=False)).is_unique:
+        raise TypeError(f"the category {made[made.duplicated()][0]!r} has different types in different partitions: cast the "
+                        'values to one type, as with astype("float64"), before they become categories')
+    return made.astype("float64") if made.inferred_type in ("floating", "mixed-integer-float") and (
+        made.astype("float64").astype(object) == made).all() else made
+
+
+def may_be_encoded(words: pa.Array) -> bool:
     data = words.buffers()[2] if pa.types.is_large_string(words.type) and len(words) else None
-    return data is not None and FOREIGN.encode() in data.to_pybytes()
+    return data is not None and MARK.encode() in data.to_pybytes()
 
 
 def categorical(column: pa.DictionaryArray) -> pd.Categorical:
     """Converts an Arrow array of categories. to_pandas() would lose zones, and that there are no strings."""
     categories = pd.Index(plain_values(column.dictionary)) if len(column.dictionary) else pd.Index([], dtype=STR)
-    categories = categories_of(categories) if may_be_foreign(column.dictionary) else categories
+    categories = of_several_types(categories) if may_be_encoded(column.dictionary) else categories
     codes = column.indices.fill_null(-1).to_numpy(zero_copy_only=False)
     return pd.Categorical.from_codes(codes, categories, ordered=column.type.ordered)
 
 
 def shown(word: str) -> str:
-    return word.rpartition(MARK)[2] if word.startswith(FOREIGN) else word
+    return word.rpartition(MARK)[2] if word.startswith(FOREIGN) else str(decoded([word])[0]) if HEAD.match(word) else word
 
 
 def readable(batch: pa.RecordBatch) -> pa.RecordBatch:
@@ -101,7 +127,7 @@ def readable(batch: pa.RecordBatch) -> pa.RecordBatch:
     columns = []
     for column in batch.columns:
         words = column.dictionary if pa.types.is_dictionary(column.type) else None
-        if words is not None and may_be_foreign(words):
+        if words is not None and may_be_encoded(words):
             texts = pa.array(list(map(shown, words.to_pylist())), words.type)
             column = pa.DictionaryArray.from_arrays(column.indices, texts, ordered=column.type.ordered)
         columns.append(column)

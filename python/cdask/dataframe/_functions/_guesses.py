@@ -103,6 +103,16 @@ def conformed_categories(column: pd.Series, wanted: Any, is_real: bool) -> pd.Se
     return column if family_of(found) == family_of(expected) != "number" else None
 
 
+def of_both_categories(first: pd.Index, other: pd.Index) -> pd.Series | None:
+    """An example for the categories of two partitions. None: they have one type."""
+    ours, theirs = numpy_dtype(first.dtype), numpy_dtype(other.dtype)
+    if first.inferred_type == other.inferred_type and (ours == theirs or first.inferred_type == "string"):
+        return None
+    if {ours.kind, theirs.kind} <= set("if"):
+        return pd.Series([1, 2], dtype=np.result_type(ours, theirs)).astype("category")
+    return any_objects()
+
+
 def conformed_numbers(column: pd.Series, wanted: Any, is_real: bool) -> pd.Series | None:
     found, wanted = numpy_dtype(column.dtype), numpy_dtype(wanted)
     if found == wanted:
@@ -281,7 +291,25 @@ class Checked:
         has_shape = made.ndim == self.meta.ndim and (made.ndim == 1 or self.has_columns(made))
         if not len(made):
             return made if has_shape and made.index.nlevels == self.meta.index.nlevels else self.meta.iloc[:0]
-        return self.with_index(self.with_types(made if has_shape else self.with_shape(made)))
+        made = self.with_types(made if has_shape else self.with_shape(made))
+        self.compare_categories(made)
+        return self.with_index(made)
+
+    def compare_categories(self, made: Any) -> None:
+        """meta="category" names no type of the values, so the first partition that this process has seen sets it."""
+        firsts = vars(self).setdefault("first_categories", {})
+        for i, wanted in enumerate(dtypes_of(self.meta)):
+            if not isinstance(wanted, pd.CategoricalDtype) or (label := labels_of(self.meta)[i]) in self.known.real:
+                continue
+            if (found := dtypes_of(made)[i]) != "category" or found.categories.inferred_type in MIXED or found.categories.empty:
+                continue
+            first = firsts.setdefault(i, own := found.categories.infer_objects()[:1].copy(deep=True))
+            if (both := of_both_categories(first, own)) is not None:
+                columns = self.examples()
+                columns[i] = both.cat.set_categories(both.cat.categories, found.ordered) if both.dtype == "category" else both
+                cause = f"categories of {found.categories.dtype} for a partition, and of {first.dtype} for another"
+                raise self.misfit(cause, self.meta, columns, made.index, "cast the values to one type in the function",
+                                  real=self.known.real | {label})
 
     def has_columns(self, made: pd.DataFrame) -> bool:
         found, wanted = made.columns, self.meta.columns
@@ -391,7 +419,8 @@ class Checked:
                 two_of(column) if label in self.unchecked else example_of_column(column)
                 for label, column in zip(labels_of(self.meta), columns_of(self.meta), strict=True)]
 
-    def misfit(self, cause: str, like: Any, columns: list[pd.Series], index: pd.Index, **learned: Any) -> _replay.Misfit:
+    def misfit(self, cause: str, like: Any, columns: list[pd.Series], index: pd.Index, remedy: str = "",
+               **learned: Any) -> _replay.Misfit:
         """The expected index stays if this one fits it."""
         fits = self.checks_index and self.fits_index(index)
         levels = list(map(two_of, _labels.level_values(self.meta.index if fits and len(self.meta) else index)))
@@ -399,7 +428,8 @@ class Checked:
             levels = [wider(two_of(old), new, True) if family_of(old) == family_of(new) == "number" else new
                       for old, new in zip(_labels.level_values(self.meta.index), levels, strict=True)]
         example = rows_like(like, columns, levels, list(index.names))
-        remedy = "an example of the result as meta" if "has_real_index" in learned else f"meta={as_argument(example)}"
-        made = _replay.Misfit(f"the function returned {cause}: pass {remedy}")
+        remedy = remedy or "pass " + (
+            "an example of the result as meta" if "has_real_index" in learned else f"meta={as_argument(example)}")
+        made = _replay.Misfit(f"the function returned {cause}: {remedy}")
         made.key, made.correction = self.key, self.known._replace(example=example, **learned)
         return made
