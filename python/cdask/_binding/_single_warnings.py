@@ -54,6 +54,11 @@ def refute(key: str) -> None:
         sent_to_parent(SingleWarning(key, ""))
 
 
+def is_refuted(key: str) -> bool:
+    """By a task of this process."""
+    return f"refuted {key}" in _seen
+
+
 def show(warning: SingleWarning) -> None:
     if not is_first(warning.key) or sent_to_parent(warning):
         return

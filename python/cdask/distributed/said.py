@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import builtins
 import contextlib
+import functools
 import pickle
 import sys
 import warnings
@@ -10,10 +11,10 @@ from typing import Any, TextIO
 
 from .. import _tasks
 from .._binding import _single_warnings, _task_warnings
-from .._binding._warnings import tell_of_data
+from .._binding._warnings import Told, tell_of_data
 from .._serializing import _pickling
 from .._support import _advice
-from .opened import client_for
+from .opened import client_for, open_clients
 
 
 def _tell(topic: str, message: dict[str, Any]) -> None:
@@ -86,15 +87,15 @@ def warn(message: str | Warning, category: type[Warning] | None = UserWarning, s
         _task_warnings.is_sent.reset(token)
 
 
-def warn_once(warning: _single_warnings.SingleWarning) -> None:
+def warn_once(warning: _single_warnings.SingleWarning, may_be_refuted: bool = False) -> None:
     """For this package's tasks, on any scheduler. Dask's own client knows no keys, and shows that of each worker process."""
-    if not _tasks.running():
-        _single_warnings.show(warning)
+    if not (running := _tasks.running()):
+        (_single_warnings.suspect if may_be_refuted else _single_warnings.show)(warning)
     elif _single_warnings.is_first(f"sent {warning.key}"):  # the client may be in this process, too
         worker = _tasks._dasks_worker()  # whose scheduler may have a protocol or certificates that cdask's client lacks
         tell = worker.log_event if type(worker).__module__.startswith("distributed.") else _tell
         tell("warn", {"message": pickle.dumps(warning.text), "category": pickle.dumps(UserWarning),
-                      "key_of_warning": warning.key})
+                      "key_of_warning": warning.key, **({"ask_at": running.scheduler_address} if may_be_refuted else {})})
 
 
 # At the client
@@ -108,12 +109,25 @@ def _show_print(event: tuple[float, Any]) -> None:
     builtins.print(*told["args"], sep=told.get("sep"), end=told.get("end"), file=file, flush=bool(told.get("flush")))
 
 
+def _show_unless_refuted(warning: _single_warnings.SingleWarning, address: str) -> None:
+    """Workers keep their refutations until they are asked, so that a computation without a suspicion sends nothing."""
+    with contextlib.suppress(Exception):  # the client may have been closed
+        client = next(one for one in list(open_clients) if one._has_scheduler(address) and not one.asynchronous)
+        if any(client.run(_single_warnings.is_refuted, warning.key).values()):
+            _single_warnings.refute(warning.key)
+    _single_warnings.show(warning)
+
+
 def _show_warning(event: tuple[float, Any]) -> None:
     _, told = event
     if not isinstance(told, dict):
         warnings.warn(told, stacklevel=2)
     elif "key_of_warning" in told:
-        _single_warnings.show(_single_warnings.SingleWarning(told["key_of_warning"], _pickling.unpickled(told["message"])))
+        warning = _single_warnings.SingleWarning(told["key_of_warning"], _pickling.unpickled(told["message"]))
+        if "ask_at" in told:
+            Told.postpone(functools.partial(_show_unless_refuted, warning, told["ask_at"]))
+        else:
+            _single_warnings.show(warning)
     elif "classes" in told:
         warnings.warn(_task_warnings.rebuilt(told["text"].decode(errors="replace"), told["classes"]), stacklevel=2)
     elif "text" in told:

@@ -9,8 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ... import _tasks
-from ..._binding._single_warnings import SingleWarning, is_first, refute, show, suspect
+from ..._binding._single_warnings import SingleWarning, is_first, refute, show
 from ..._computing._steps import as_when_built
 from .._types._integers import numpy_dtype
 
@@ -30,16 +29,14 @@ def column_called(label: Any) -> str:
     return "the unnamed series" if label is None else "the index" if label == INDEX else f"column {label!r}"
 
 
-def warn_from_task(warning: SingleWarning) -> None:
+def warn_from_task(warning: SingleWarning, may_be_refuted: bool = False) -> None:
     from ...distributed.said import warn_once
-    warn_once(warning)
+    warn_once(warning, may_be_refuted)
 
 
 def refute_from_task(key: str) -> None:
-    if _tasks.running():
-        is_first(f"sent {key}")  # this spares only the later tasks of the same worker
-    else:
-        refute(key)
+    is_first(f"sent {key}")
+    refute(key)
 
 
 def key_of_conversion(key: str, label: Any) -> str:
@@ -155,7 +152,7 @@ class DeclaredNumbers:
             if label != INDEX or found.kind != "f":  # missing values make floats of an index
                 warn_from_task(self.warning(label, found, wanted))
         elif self.sees_all_rows:
-            (warn_from_task if _tasks.running() else suspect)(self.warning(label, found, wanted))
+            warn_from_task(self.warning(label, found, wanted), may_be_refuted=True)
 
 
 def has_floats_as_result(integers: pd.Series) -> bool:
