@@ -3,6 +3,7 @@ one. pandas is the oracle."""
 import contextlib
 import datetime
 import itertools
+import queue
 import warnings
 
 import numpy as np
@@ -11,6 +12,8 @@ import pytest
 
 import cdask.dataframe as dd
 from cdask import delayed
+from cdask._conversion import _words
+from cdask.distributed import Client
 
 TIME = pd.Timestamp("2024-01-01 10:00:00.123456789")
 ROWS = pd.DataFrame({"i": range(6), "half": [0, 0, 0, 1, 1, 1], "k": [1, 2, 3] * 2, "digit": list("123456"),
@@ -145,6 +148,61 @@ def test_floats_of_one_partition_make_a_float_meta_right(scheduler):
         assert len(texts) == count
 
 
+def test_floats_of_another_worker_make_a_float_meta_right():
+    with Client(n_workers=2, threads_per_worker=1, dashboard_address=None) as client:
+        for first_float, count in ((4, 0), (9, 1)):
+            heard = queue.Queue()
+            client.subscribe_topic("end", heard.put)
+            with recorded() as texts:
+                rows = dd.from_pandas(ROWS, npartitions=6).i
+                rows.map_partitions(lambda part, n=first_float: part.where(part < n), meta=("i", "f8")).compute()
+                client.log_event("end", "")  # events are handled in their order
+                heard.get(timeout=60)
+            assert len(texts) == count
+
+
+KINDS = {"strings": list("abc"), "integers": [7, 8, 9], "floats": [0.5, 1.5, 2.5], "bools": [True, False, True],
+         "timestamps": [TIME] * 3, "dates": [TIME.date()] * 3, "intervals": list(pd.interval_range(0, 3)),
+         "intervals of floats": list(pd.interval_range(0.5, 3.5))}
+
+
+def with_categories(*halves):
+    return lazy().half.map_partitions(lambda part: pd.Series(halves[part.iloc[0]], part.index, "category"),
+                                      meta=("x", "category"))
+
+
+def test_categories_of_several_types_keep_their_values():
+    for first, second in [*itertools.pairwise(KINDS.values()), *itertools.pairwise(reversed(KINDS.values()))]:
+        with pytest.warns(UserWarning, match="categories of .* for another"):
+            assert with_categories(first, second).compute().tolist() == first + second
+    for first, second in itertools.pairwise(KINDS.values()):
+        with recorded():
+            assert with_categories(first, second).compute(scheduler="processes").tolist() == first + second
+
+
+def test_categories_of_integers_and_floats_become_floats():
+    for halves in itertools.permutations([[1, 2, 3], [1.0, 2.5, np.nan]]):
+        with recorded() as texts:
+            made = with_categories(*halves)
+            assert made.nunique().compute() == 4 and (made.repartition(npartitions=1) == 1).sum().compute() == 2
+        assert len(texts) == 1
+
+
+def test_equal_categories_of_several_types_are_not_told_apart():
+    words = [f"\x03~right|{dtype}|{key * 2}\x03" for dtype in ("int64", "float64")
+             for key in _words.ordered(pd.Index([1], dtype=dtype))]
+    with pytest.raises(TypeError, match="different types in different partitions"):
+        _words.of_several_types(pd.Index(words))
+
+
+@pytest.mark.parametrize("origin", ["mapping", "lazy mapping", "function"])
+def test_an_overflow_fails_with_new_nulls_and_warns_without(origin):
+    with pytest.raises(OverflowError, match="missing values"):
+        (NULLS[origin](lazy(), 2).x * 2**62).compute()
+    with pytest.warns(Warning, match="wrapped around"):
+        assert (NULLS[origin](lazy(), 3).x * 2**62).compute().tolist() == (NULLS[origin](ROWS, 3).x * 2**62).tolist()
+
+
 def test_a_guessed_type_and_an_index_warn_too():
     times = pd.Series([], pd.DatetimeIndex([], dtype="M8[ms]"), dtype="int64")
     for made in (lambda: lazy(twice([1.0, 2.0])).map_partitions(lambda part: part if (part % 1).any() else part.astype("int64")),
@@ -195,6 +253,9 @@ INTEGERS_OR_FLOATS = {
     "groups": lambda df, n, meta: joined(df, n).groupby("k").x.apply(lambda x: x.max(), **meta),
     "filled": lambda df, n, meta: joined(df, n).x.fillna(0).map(lambda x: x * 2, **meta),
     "dropped": lambda df, n, meta: joined(df, n).x.dropna().map(lambda x: [x, warnings][0], **meta),
+    "branch": lambda df, n, meta: df.k.map(lambda k: k if k <= n else 1.0, **meta),
+    "to_numeric": lambda df, n, meta: module_of(df).to_numeric(
+        df.digit.where(df.k <= n, "1e1"), **{key: pd.Series(dtype="float64") for key in meta}),
     "strings": lambda df, n, meta: to_numeric(df.digit.where(df.k <= n, "1.0"), meta)}
 
 
@@ -235,7 +296,7 @@ def test_real_rows_show_the_unit_of_a_translated_function():
     days = {1: seconds[0], 2: seconds[1], 3: seconds[2]}
     for column, function in ((ROWS.k * 10, lambda k: days[k // 10]),
                              (seconds, lambda t: t if t.year > 2010 else t + pd.Timedelta(1))):
-        for unit in ("s", "us"):
+        for unit in ("s", "us", "ns"):
             with recorded() as texts:
                 lazy(column).map(function, meta=("x", f"M8[{unit}]")).compute()
             assert len(texts) == (column.map(function).dt.unit != unit)
@@ -245,6 +306,7 @@ def test_real_rows_show_the_unit_of_a_translated_function():
 NULLS = {
     "join": joined, "where": lambda df, n: df.assign(x=df.i.where(df.k <= n)),
     "mapping": lambda df, n: df.assign(x=df.k.map(fees(n))),
+    "lazy mapping": lambda df, n: df.assign(x=df.k.map(pd.Series(fees(n)) if df is ROWS else lazy(pd.Series(fees(n))))),
     "function": lambda df, n: df.assign(x=df.k.map(lambda k: k if k <= n else None, **declaring(df, ("x", "int64")))),
     "to_numeric": lambda df, n: df.assign(x=module_of(df).to_numeric(df.digit.where(df.k <= n, "?"), errors="coerce")),
     "fields": lambda df, n: df.assign(x=df.day.where(df.k <= n).dt.year)}
@@ -263,6 +325,7 @@ def warnings_of_function(rows):
 @pytest.mark.parametrize("source", SOURCES)
 def test_only_columns_that_had_nulls_are_warned_of(sources, source):
     cases = list(itertools.product(NULLS, REMOVALS, (2, 3)))
+    cases = [case for case in cases if case[0] != "lazy mapping" or case[1] not in ("concat", "repartition", "loc")]  # no witness
     for origin, removal, n in cases if source == "pandas" else cases[SOURCES.index(source)::5]:
         texts = warnings_of_function(REMOVALS[removal](NULLS[origin](sources[source], n)))
         assert len(texts) == (NULLS[origin](ROWS, n).x.dtype.kind == "f") == (n == 2), (origin, removal, n)

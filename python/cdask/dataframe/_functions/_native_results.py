@@ -11,16 +11,19 @@ import pandas as pd
 from ... import _abi, _tasks
 from .._calls._native import as_declared
 from ._converted_numbers import DeclaredNumbers, warn_of_conversion
-from ._in_pass import called_where
 from ._meta import example, example_index
 from ._removed_nulls import watching_integers
 
 
+def are_whole(floats: pd.Series) -> bool:
+    """The first rows usually show that they are not."""
+    values = floats.to_numpy()
+    return all((some == np.trunc(some)).all() and (np.abs(some) < 2**63).all() for some in (values[:1000], values))
+
+
 def as_pandas_numbers(floats: pd.Series) -> pd.Series:
     """Some results of a function that returns integers where it can."""
-    values = floats.to_numpy()
-    are_integers = (np.abs(values) < 2**63).all() and (values == np.trunc(values)).all()
-    return floats[:1].astype("int64") if are_integers else floats
+    return floats[:1].astype("int64") if are_whole(floats) else floats
 
 
 def as_pandas_times(times: pd.Series) -> pd.Series:
@@ -28,9 +31,17 @@ def as_pandas_times(times: pd.Series) -> pd.Series:
     return times if times.dt.nanosecond.any() else times.dropna()[:1].dt.as_unit("us")
 
 
-def as_parsed_numbers(floats: pd.Series, are_integers: pd.Series) -> pd.Series:
+def as_returned_numbers(floats: pd.Series, are_floats: pd.Series) -> pd.Series:
+    """The same for a function that returns floats for some rows, which may be whole."""
+    return floats if are_floats.to_numpy().any() else as_pandas_numbers(floats)
+
+
+def as_parsed_numbers(floats: pd.Series, strings: pd.Series) -> pd.Series:
     """pandas parses "1.0" as a float."""
-    return as_pandas_numbers(floats) if are_integers.to_numpy().all() else floats
+    if not are_whole(floats) or any(
+            some[~some.str.isdecimal()].str.contains("[.eE]").any() for some in (strings[:1000], strings)):
+        return floats
+    return floats[:1].astype("int64")
 
 
 def run_checked(numbers: DeclaredNumbers, as_in_pandas: Callable[..., pd.Series], column: pd.Series, *given: Any) -> pd.Series:
@@ -39,22 +50,15 @@ def run_checked(numbers: DeclaredNumbers, as_in_pandas: Callable[..., pd.Series]
     return column
 
 
-def run_on_morsel(call: _tasks.Call, table: pd.DataFrame) -> Any:
-    return call.run([column for _, column in table.items()]).reset_index(drop=True)
-
-
 def checked_in_tasks(column: Any, as_in_pandas: Callable[..., pd.Series], rows: Any = None, given: Sequence[Any] = ()) -> Any:
     """`column`, for which only the values show whether pandas has a narrower type. `rows` are those that the function gets.
-    as_in_pandas() takes some rows of `column` and of each of the `given`."""
+    as_in_pandas() takes a partition of `column` and of each of the `given`."""
     meta = example(column.dtype, example_index(column._frame)).rename(column.name)
     numbers = DeclaredNumbers(meta)
     slots = tuple(map(_tasks.Slot, range(1 + len(given))))
     call = _tasks.Call(functools.partial(run_checked, numbers, as_in_pandas), slots, {}, True)
     watching, witnesses = watching_integers(call, {0: rows}, None, numbers, warns=False)
-    if watching is not call:  # witnesses have other rows, so they come with whole partitions
-        return column._mapped(watching, _tasks.register_name("check-meta"), meta, _abi.dk_map_rows, [*given, *witnesses])
-    on_morsel = _tasks.Call(run_on_morsel, (call, _tasks.Slot(0)), {}, True)
-    return called_where(column, column.isna() | column.notna(), on_morsel, column, *given).rename(column.name)
+    return column._mapped(watching, _tasks.register_name("check-meta"), meta, _abi.dk_map_rows, [*given, *witnesses])
 
 
 def from_integers(floats: Any, rows: Any, is_certain: bool) -> Any:

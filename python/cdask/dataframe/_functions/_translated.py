@@ -21,6 +21,7 @@ from .._calls._hive_keys import tell_of_strings
 from .._calls._same_rows import columns_of
 from .._support._typed import Typed
 from .._translation._aggregates import has_restored_types
+from .._translation._bytecode import instructions_of
 from .._translation._conditions import native
 from .._translation._translate import FIELDS_MAX, PLAIN_TYPES, Translation
 from .._translation._values import INTEGERS, Untranslatable, as_untranslatable, kind_of
@@ -29,7 +30,7 @@ from ._fitting import Fitted, fitted, numpy_dtype
 from ._guesses import Checked, Correction, corrected, family_of_example
 from ._in_pass import called_where
 from ._meta import example, example_index, is_near
-from ._native_results import checked_in_tasks, from_integers
+from ._native_results import as_returned_numbers, checked_in_tasks, from_integers
 from ._rowwise import made_of_examples, may_mislead
 from ._user_meta import is_narrow, mark_as_weak
 
@@ -140,14 +141,22 @@ def settled_type(translation: Translation, rows: Any) -> str | None:
     return None if is_unsure or has_restored_types(rows) and not are_nested else translation.plain_type
 
 
+def has_branches(translation: Translation) -> bool:
+    """Dummy rows take only some of them."""
+    return any(one.op in ("if", "unless", "handler")
+               for code in translation.snapshot.codes for one in instructions_of(code, code.co_firstlineno))
+
+
 def with_warning(made: Any, translation: Translation, rows: Any, call: _tasks.Call) -> Any:
     """The native results in the type of `meta`, which may not be Python's."""
     if made.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS):
         return from_integers(made, rows, translation.is_uniform)
+    if made.dtype.kind == "f" and (are_floats := translation.certain_floats()) is not None:
+        return checked_in_tasks(made, as_returned_numbers, rows, [are_floats])
     if made.dtype.kind not in "mM" or len(rows._names()) >= FIELDS_MAX:
         return made
     with contextlib.suppress(Exception):
-        if call.run([rows._example()]).dtype == made.dtype:
+        if not has_branches(translation) and call.run([rows._example()]).dtype == made.dtype:
             return made
     return checked_in_tasks(made, functools.partial(times_in_python, OfSomeRows(call, rows)), given=passed_columns(rows))
 
@@ -158,7 +167,8 @@ def times_in_python(function: OfSomeRows, times: pd.Series, *columns: pd.Series)
     if not len(known):
         return times[:0]
     finest = known[np.argmax(times.to_numpy()[known].view(np.int64) % 1000 > 0)]
-    return function(pd.concat(columns, axis=1).iloc[[*known[:8], known[-1], finest]])  # type: ignore[no-any-return]
+    some = [*known[:8], *known[::1 + len(known) // 32], known[-1], finest]
+    return function(pd.concat([column.iloc[some] for column in columns], axis=1))  # type: ignore[no-any-return]
 
 
 def translated(translation: Translation, rows: Any, call: _tasks.Call, name: str, declared: Any) -> Any:

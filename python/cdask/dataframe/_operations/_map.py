@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from .._calls import _row_ids
-from .._calls._gaps import has_gaps
+from .._calls._gaps import has_gaps, with_new_nulls
 from .._calls._hive_keys import beside_values
 from .._calls._lookup_tables import mapped_by_table
 from .._calls._stored_values import stored_keys
@@ -118,4 +118,4 @@ def looked_up(column: Any, func: Any, options: dict[str, Any]) -> Any:
         if values.is_unique and not values.hasnans:
             return column.cat.rename_categories(values)
     table = pd.Series(func) if type(func) is dict and all(isinstance(one, int) for one in func.values()) else func
-    return column.map(with_na(table), **options).astype(table.dtype) if has_long_integers(table) else None
+    return with_new_nulls(column.map(with_na(table), **options).astype(table.dtype)) if has_long_integers(table) else None

@@ -124,9 +124,18 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         dtype, may_have_gaps = parsed_type(strings, downcast)
         if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
             dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
-    is_native = type(strings).__name__ == "Series" and holds_strings(strings.dtype)
-    if not is_native or dtype.kind not in "iuf" or numpy_dtype(dtype) in ("uint64", "float16"):
-        return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=arg.name))
+    numbers = parsed_as(strings, dtype, errors, may_have_gaps)
+    is_declared = meta is not None and downcast is None and dtype == "float64" and is_native(strings)
+    return checked_in_tasks(numbers, as_parsed_numbers, given=[strings]) if is_declared else numbers
+
+
+def is_native(strings: Any) -> bool:
+    return type(strings).__name__ == "Series" and holds_strings(strings.dtype)
+
+
+def parsed_as(strings: Any, dtype: Any, errors: str, may_have_gaps: bool = False) -> Any:
+    if not is_native(strings) or dtype.kind not in "iuf" or numpy_dtype(dtype) in ("uint64", "float16"):
+        return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=strings.name))
     numbers = made_of("to_numeric", strings, [operand("float64" if dtype.kind == "f" else "int64"), operand(errors == "coerce")])
     numbers = numbers if numbers.dtype == dtype else numbers.astype(dtype)
     return with_new_gaps(numbers) if may_have_gaps else numbers
@@ -143,12 +152,9 @@ def partitions_to_numeric(column: Any, args: tuple, kwargs: dict[str, Any], meta
     if not isinstance(example, pd.Series) or example.dtype not in ("int64", "float64"):
         return None
     try:  # `meta` is a guess here, so integers are checked
-        made = to_numeric(column, errors, meta=example if example.dtype == "float64" else None).rename(example.name)
+        return to_numeric(column.rename(example.name), errors, meta=example if example.dtype == "float64" else None)
     except OverflowError:
         return None
-    if example.dtype != "float64":
-        return made
-    return checked_in_tasks(made, as_parsed_numbers, given=[made_of("parse_int64", column, []).notna()])
 
 
 MISSING = """Whether each value is {what}.
