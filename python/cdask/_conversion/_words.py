@@ -15,7 +15,7 @@ import pyarrow as pa
 
 from .._support._pandas_versions import STR
 from . import _carried, _objects
-from ._batches import plain_values, taken_batch
+from ._batches import import_batch, plain_values, taken_batch
 
 FOREIGN, MARK = "\x03~", "\x03"
 LEAST = np.uint64(1 << 63)  # the bit of the sign
@@ -84,8 +84,8 @@ def categories_of(words: pd.Index) -> pd.Index:
 
 def decoded(words: list[str]) -> list[Any]:
     """The values of words with the same HEAD."""
-    from ._arrow import table
-    return list(categorical(taken_batch(table(pd.Series(pd.Categorical(words, words))))[0].column(0)))
+    batch = pa.record_batch([pa.array(words, pa.large_string()).dictionary_encode()], ["words"])
+    return list(categorical(taken_batch(import_batch(batch, None))[0].column(0)))
 
 
 def of_several_types(words: pd.Index) -> pd.Index:
