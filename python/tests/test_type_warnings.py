@@ -148,6 +148,16 @@ def test_floats_of_one_partition_make_a_float_meta_right(scheduler):
         assert len(texts) == count
 
 
+@pytest.mark.parametrize("name", ["None", "branch", "mapping", "strings"])
+def test_one_late_float_makes_a_float_meta_right(name):
+    rows = pd.DataFrame({"k": [1] * 70_000 + [3], "digit": "1"})
+    for n in (2, 3):
+        with recorded() as texts:
+            found = INTEGERS_OR_FLOATS[name](lazy(rows), n, {"meta": ("x", "float64")}).compute(scheduler="sync")
+        np.testing.assert_array_equal(found, INTEGERS_OR_FLOATS[name](rows, n, {}))
+        assert len(texts) == (n == 3)
+
+
 def test_floats_of_another_worker_make_a_float_meta_right():
     with Client(n_workers=2, threads_per_worker=1, dashboard_address=None) as client:
         for first_float, count in ((4, 0), (9, 1)):

@@ -233,7 +233,8 @@ const struct column_function case_functions[] = {
     {.name = "call_where",
      .nulls = NULLS_OF_FIRST,
      .help = "The value, or in the rows of `mask` the series that the task function gives for a "
-             "table of these rows of the columns, and the string `argument`.",
+             "table of these rows of the columns, and the string `argument`. An empty series keeps "
+             "the values, and may end the calls for the partition.",
      .parameters = "mask function argument column ...",
      .least = WHERE_COLUMNS + 1,
      .most = FUNCTION_INPUTS_MAX,

@@ -24,6 +24,7 @@ struct masked {
     dk_value typed[3];  /* of conform(): the expected type, the function's result, args[0] */
     dk_value conformed; /* its result */
     struct vec spread;  /* the same at the rows of the morsel */
+    bool is_finished;   /* the function has returned no rows */
 };
 
 static const struct view *input_of(const struct masked *masked, int32_t input)
@@ -95,6 +96,10 @@ static dk_status run_function(struct masked *masked, const dk_task *task, dk_err
     if (task->worker && task->worker->calls_user)
         atomic_store(task->worker->calls_user, true);
     DK_TRY(own.function->call(&own, masked->args, 2, &masked->typed[1], err));
+    masked->is_finished = masked->nrows && masked->typed[1].kind == DK_KIND_TABLE &&
+                          !masked->typed[1].as.table->nrows;
+    if (masked->is_finished)
+        return DK_OK;
     masked->typed[2] = masked->args[0];
     return conform(&own, masked->typed, 3, &masked->conformed, err);
 }
@@ -115,6 +120,16 @@ static dk_status spread_results(struct masked *masked, int64_t nall)
     return status;
 }
 
+static dk_status keep_values(const struct masked *masked, struct vec *out, dk_error *err)
+{
+    const struct view *values = input_of(masked, WHERE_VALUES),
+                      *mask = input_of(masked, WHERE_MASK);
+    if (values->nrows != mask->nrows)
+        return case_apply((const struct view *[]){mask, values, values}, 3, out, err);
+    return vec_reset(out, 0) == DK_OK && vec_append_view(out, values) == DK_OK ? DK_OK
+                                                                               : error_nomem(err);
+}
+
 static dk_status fill_masked(struct masked *masked, const dk_task *task, struct vec *out,
                              dk_error *err)
 {
@@ -126,20 +141,27 @@ static dk_status fill_masked(struct masked *masked, const dk_task *task, struct 
     DK_TRY(make_arguments(masked));
     DK_TRY(make_expected(masked));
     DK_TRY(run_function(masked, task, err));
+    if (masked->is_finished)
+        return keep_values(masked, out, err);
     DK_TRY(spread_results(masked, mask->nrows));
     const struct view results = vec_view(&masked->spread);
     const struct view *choices[] = {mask, &results, input_of(masked, WHERE_VALUES)};
     return case_apply(choices, 3, out, err);
 }
 
-dk_status call_where(const struct morsel *morsel, const struct step *step, const dk_task *task,
+dk_status call_where(struct morsel *morsel, const struct step *step, const dk_task *task,
                      struct vec *out, dk_error *err)
 {
     struct masked masked = {.morsel = morsel, .step = step, .memory = out->memory};
+    for (int32_t i = 0; i < morsel->nfinished; i++)
+        if (morsel->finished[i] == step)
+            return keep_values(&masked, out, err);
     size_t nbytes = MORSEL_ROWS * sizeof(*masked.rows);
     vec_init(&masked.spread, out->memory, out->type);
     masked.rows = memory_alloc(out->memory, nbytes);
     dk_status status = masked.rows ? fill_masked(&masked, task, out, err) : DK_ENOMEM;
+    if (masked.is_finished && morsel->nfinished < FINISHED_MAX)
+        morsel->finished[morsel->nfinished++] = step;
     const dk_value held[] = {masked.args[0], masked.args[1], masked.typed[0], masked.typed[1],
                              masked.conformed};
     for (size_t i = 0; i < sizeof(held) / sizeof(*held); i++)

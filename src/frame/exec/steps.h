@@ -27,6 +27,8 @@ struct dictionary_call {
     int64_t nrows;             /* that have had this dictionary */
 };
 
+#define FINISHED_MAX 32
+
 struct morsel {
     const struct program *program;
     const struct pass_input *input;
@@ -62,6 +64,8 @@ struct morsel {
     atomic_uchar *sightings;  /* in place of those of a program that jobs may share; else NULL */
     struct build_side *joins; /* one a join */
     int64_t *gathered;        /* scratch: rows of a build side; NULL without joins */
+    const struct step *finished[FINISHED_MAX]; /* for call_where.h */
+    int32_t nfinished;
 };
 
 dk_status morsel_init(struct morsel *morsel, const struct program *program,

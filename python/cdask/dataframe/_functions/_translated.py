@@ -152,7 +152,7 @@ def with_warning(made: Any, translation: Translation, rows: Any, call: _tasks.Ca
     if made.dtype.kind == "f" and {kind_of(case.thing) for case in translation.value} <= set(INTEGERS):
         return from_integers(made, rows, translation.is_uniform)
     if made.dtype.kind == "f" and (are_floats := translation.certain_floats()) is not None:
-        return checked_in_tasks(made, as_returned_numbers, rows, [are_floats])
+        return checked_in_tasks(made, as_returned_numbers, rows, [are_floats], made.isna() | are_floats)
     if made.dtype.kind not in "mM" or len(rows._names()) >= FIELDS_MAX:
         return made
     with contextlib.suppress(Exception):

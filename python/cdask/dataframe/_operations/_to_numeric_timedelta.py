@@ -21,7 +21,7 @@ from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._converted_numbers import warn_of_conversion
 from .._functions._meta import as_described, is_near
-from .._functions._native_results import as_parsed_numbers, checked_in_tasks
+from .._functions._native_results import as_returned_numbers, checked_in_tasks
 from .._functions._rowwise import rowwise
 from .._support._mixed import DelayedTable
 from .._support._typed import type_with_na
@@ -125,8 +125,10 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
             dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
     numbers = parsed_as(strings, dtype, errors, may_have_gaps)
-    is_declared = meta is not None and downcast is None and dtype == "float64" and is_native(strings)
-    return checked_in_tasks(numbers, as_parsed_numbers, given=[strings]) if is_declared else numbers
+    if meta is None or downcast is not None or dtype != "float64" or not is_native(strings):
+        return numbers
+    are_floats = made_of("parse_int64", strings, []).isna()  # pandas parses "1.0" as a float
+    return checked_in_tasks(numbers, as_returned_numbers, given=[are_floats], are_wide=are_floats)
 
 
 def is_native(strings: Any) -> bool:
