@@ -21,7 +21,7 @@ from .._expression._collections import Collection
 from .._expression._kinds import FrameBase, SeriesBase
 from .._functions._converted_numbers import warn_of_conversion
 from .._functions._meta import as_described, is_near
-from .._functions._native_results import as_parsed_numbers, checked_in_tasks
+from .._functions._native_results import as_returned_numbers, checked_in_tasks
 from .._functions._rowwise import rowwise
 from .._support._mixed import DelayedTable
 from .._support._typed import type_with_na
@@ -124,9 +124,20 @@ def to_numeric(arg: Any, errors: str = "raise", downcast: str | None = None, met
         dtype, may_have_gaps = parsed_type(strings, downcast)
         if is_nullable(arg.dtype) or kwargs.get("dtype_backend") in ("numpy_nullable", "pyarrow"):
             dtype = pd.api.types.pandas_dtype("Float64" if dtype.kind == "f" else type_with_na(dtype))
-    is_native = type(strings).__name__ == "Series" and holds_strings(strings.dtype)
-    if not is_native or dtype.kind not in "iuf" or numpy_dtype(dtype) in ("uint64", "float16"):
-        return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=arg.name))
+    numbers = parsed_as(strings, dtype, errors, may_have_gaps)
+    if meta is None or downcast is not None or dtype != "float64" or not is_native(strings):
+        return numbers
+    are_floats = made_of("parse_int64", strings, []).isna()  # pandas parses "1.0" as a float
+    return checked_in_tasks(numbers, as_returned_numbers, given=[are_floats], are_wide=are_floats)
+
+
+def is_native(strings: Any) -> bool:
+    return type(strings).__name__ == "Series" and holds_strings(strings.dtype)
+
+
+def parsed_as(strings: Any, dtype: Any, errors: str, may_have_gaps: bool = False) -> Any:
+    if not is_native(strings) or dtype.kind not in "iuf" or numpy_dtype(dtype) in ("uint64", "float16"):
+        return rowwise(parsed, strings, dtype, errors, meta=pd.Series(dtype=dtype, name=strings.name))
     numbers = made_of("to_numeric", strings, [operand("float64" if dtype.kind == "f" else "int64"), operand(errors == "coerce")])
     numbers = numbers if numbers.dtype == dtype else numbers.astype(dtype)
     return with_new_gaps(numbers) if may_have_gaps else numbers
@@ -143,12 +154,9 @@ def partitions_to_numeric(column: Any, args: tuple, kwargs: dict[str, Any], meta
     if not isinstance(example, pd.Series) or example.dtype not in ("int64", "float64"):
         return None
     try:  # `meta` is a guess here, so integers are checked
-        made = to_numeric(column, errors, meta=example if example.dtype == "float64" else None).rename(example.name)
+        return to_numeric(column.rename(example.name), errors, meta=example if example.dtype == "float64" else None)
     except OverflowError:
         return None
-    if example.dtype != "float64":
-        return made
-    return checked_in_tasks(made, as_parsed_numbers, given=[made_of("parse_int64", column, []).notna()])
 
 
 MISSING = """Whether each value is {what}.
