@@ -47,6 +47,16 @@ def test_options(tmp_path, text, options):
     same(dd.read_csv(path, **options), pd.read_csv(path, **options))
 
 
+@pytest.mark.parametrize("count", [1, 2])
+def test_a_row_of_the_footer_may_have_several_lines(tmp_path, count):
+    path = write(tmp_path / "a.csv", 'a,b\n1,2\n3,4\n5,6\n"Total\nof all",12\n')
+    same(dd.read_csv(path, skipfooter=count), pd.read_csv(path, skipfooter=count, engine="python"))
+
+
+def test_a_footer_may_have_an_unclosed_quote(tmp_path):
+    same(dd.read_csv(write(tmp_path / "a.csv", 'a\n1\n2\n"end\n'), skipfooter=1), pd.DataFrame({"a": [1, 2]}))
+
+
 def test_dasks_options_beside_them(tmp_path):
     """Strings stay strings in a file where they are digits."""
     paths = [write(tmp_path / f"{i}.csv", f"a,b\n{i},{code}\nend\n") for i, code in enumerate(["x", "007"])]

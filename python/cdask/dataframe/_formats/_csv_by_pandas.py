@@ -6,6 +6,7 @@ in all blocks.
 from __future__ import annotations
 
 import contextlib
+import csv
 import functools
 import inspect
 import io
@@ -55,14 +56,18 @@ def can_be_cut(path: str, options: Mapping[str, Any]) -> bool:
     return is_plain and has_newlines and isinstance(options.get("skiprows") or 0, int)
 
 
-def end_of_rows(path: str, footer: int) -> int:
-    """The size of a file without its last `footer` lines."""
+def end_of_rows(path: str, options: Mapping[str, Any]) -> int | None:
+    """The size of a file without its footer. None: a row of the footer may have several lines, which pandas counts as one."""
+    footer, quote = options.get("skipfooter", 0), (options.get("quotechar") or '"').encode()
     size, count = size_of(path), SAMPLE
     while footer:
         with open_file(path) as file:
             file.seek(max(size - count, 0))
             lines = file.read().splitlines(keepends=True)
         if len(lines) > footer or count >= size:
+            is_odd = [line.count(quote) % 2 for line in lines]
+            if any(is_odd[-footer:]) and sum(is_odd) > 1 and options.get("quoting") != csv.QUOTE_NONE:
+                return None
             return size - sum(map(len, lines[-footer:]))
         count *= 4
     return size
@@ -97,12 +102,11 @@ def read_block(block: Block, options: dict[str, Any], sample: int, column: str |
 
 
 def blocks_of(path: str, blocksize: int, options: Mapping[str, Any]) -> list[Block]:
-    if blocksize < 0 or not can_be_cut(path, options):
+    if blocksize < 0 or not can_be_cut(path, options) or (end := end_of_rows(path, options)) is None:
         if 0 < blocksize < size_of(path):
             advise(f"read_csv: with these options pandas reads {path} as one partition, which must fit into memory. Pass "
                    "blocksize=None to silence this message")
         return [Block(path, 0, None)]
-    end = end_of_rows(path, options.get("skipfooter", 0))
     return [Block(path, start, min(start + blocksize, end)) for start in range(0, max(end, 1), blocksize)]
 
 
