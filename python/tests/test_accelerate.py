@@ -207,7 +207,7 @@ def test_the_unit_of_a_partition_without_dates(tmp_path, first):
 @pytest.mark.parametrize(("form", "route"), [
     ("df[['id', 'x', 's']].describe()", NATIVE), ("df[df.id < 3][['n', 'x']].describe(percentiles=[0.9, 0.125])", NATIVE),
     ("df.x.describe()", NATIVE), ("df[['x']].assign(v=df.x.where(df.k > 9)).describe()", NATIVE), ("df.describe()", PARTLY),
-    ("(df.y / df.n).describe()", PARTLY), ("(df.y / df.n).std()", PARTLY), ("df[['x', 'n']].std()", NATIVE),
+    ("(df.y / df.n).describe()", NATIVE), ("(df.y / df.n).std()", PARTLY), ("df[['x', 'n']].std()", NATIVE),
     ("df.head()", NATIVE), ("(df.n * df.x).head(3)", NATIVE), ("df.s.head(20)", NATIVE), ("df.head(40, npartitions=2)", PARTLY),
     ("df.astype({'city': object})", NATIVE), ("df.s.astype(object)", PARTLY),
     ("df.day.astype(object).str.replace('/', '').astype(float)", NATIVE),
@@ -218,6 +218,14 @@ def test_the_unit_of_a_partition_without_dates(tmp_path, first):
     ("df.day.astype(object).str.extract('(.)/(.)')", NATIVE), ("df.city.astype(object).str.extract('(u)')", PARTLY)])
 def test_first_looks_and_python_strings(folder, form, route):
     check(lambda: eval(form, {"df": SOURCES["csv"](folder)}), route)
+
+
+@pytest.mark.filterwarnings("ignore::RuntimeWarning")
+@pytest.mark.parametrize("cells", ["1 inf 2|3 4", "1 2|-inf", "inf -inf 1|2 3 4", "inf 1|-inf 2|3 5", "inf|inf inf", "inf|NA",
+                                   "NA|inf -inf|2 7", "NA|NA", "2|NA"])
+def test_describe_of_infinite_values_discards_nothing(tmp_path, cells):
+    texts = ["a,b\n" + "".join(f"{cell},1\n" for cell in part.split()) for part in cells.split("|")]
+    assert not check(lambda: of_files(tmp_path, *texts, dtype="float64").describe(), NATIVE).discarded
 
 
 def test_head_warns_and_fails_as_in_dask(tmp_path):

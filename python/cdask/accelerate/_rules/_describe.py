@@ -18,12 +18,28 @@ from ._arguments import OTHER_DTYPES
 from ._each_partition import summaries
 from ._quantiles import DTYPES, merged, percentiles_and_count
 
-STATISTICS = ("count", "mean", "std", "min", "max")
+
+@np.errstate(all="ignore")
+def summary_of(percents: Any, values: Any) -> list[float]:
+    """The sum, the sum of squared deviations, the percentiles and the count."""
+    total = values.sum()
+    squares = np.square(values - total / len(values))
+    return [total, squares.sum() if np.isfinite(total) else np.nansum(squares), *percentiles_and_count(percents, values)]
 
 
-def percentiles_of_columns(percents: Any, part: pd.DataFrame) -> Any:
-    nothing = [0.0] * (len(percents) + 3)
-    return np.ravel([percentiles_and_count(percents, column.dropna()) or nothing for _, column in part.items()])
+def summaries_of_columns(percents: Any, part: pd.DataFrame) -> Any:
+    columns = (column.dropna().to_numpy() for _, column in part.items())
+    return np.ravel([summary_of(percents, values) if len(values) else [0.0] * (len(percents) + 5) for values in columns])
+
+
+@np.errstate(all="ignore")
+def statistics_of(percents: Any, parts: Any) -> list[float]:
+    """The count, mean, standard deviation and percentiles. Like Dask, it skips a NaN that infinite values cause."""
+    totals, squares, counts = parts[:, 0], parts[:, 1], parts[:, -1]
+    count = counts.sum()
+    between = np.nansum(counts * np.square(totals / counts - totals.sum() / count))
+    variance = (squares.sum() + between) / (count - 1) if count else np.nan
+    return [count, np.nansum(totals) / count, np.sqrt(variance), *merged(percents, pd.Series(parts[:, 2:].ravel()))]
 
 
 @dataclasses.dataclass
@@ -31,12 +47,11 @@ class Description:
     percents: Any
     keeps_rows: ClassVar[bool] = False
 
-    def __call__(self, found: pd.Series, *statistics: pd.Series) -> pd.DataFrame:
-        *first, largest = statistics
-        columns = found.to_numpy().reshape(-1, len(largest), len(self.percents) + 3).swapaxes(0, 1)
-        quantiles = np.transpose([merged(self.percents, pd.Series(parts[parts[:, -1] > 0].ravel())) for parts in columns])
-        made = pd.DataFrame(np.vstack([*first, quantiles, largest]), columns=largest.index, dtype="float64")
-        return made.assign(label=[*STATISTICS[:-1], *(f"{percent:g}%" for percent in self.percents), "max"])
+    def __call__(self, found: pd.Series, smallest: pd.Series, largest: pd.Series) -> pd.DataFrame:
+        columns = found.to_numpy().reshape(-1, len(largest), len(self.percents) + 5).swapaxes(0, 1)
+        rows = np.transpose([statistics_of(self.percents, parts[parts[:, -1] > 0]) for parts in columns])
+        made = pd.DataFrame(np.vstack([rows[:3], smallest, rows[3:], largest]), columns=largest.index, dtype="float64")
+        return made.assign(label=["count", "mean", "std", "min", *(f"{percent:g}%" for percent in self.percents), "max"])
 
 
 def check_variance(translator: Translator, numbers: Any) -> None:
@@ -58,10 +73,10 @@ def described(translator: Translator, nodes: Sequence[Any], meta: Any) -> Native
     need(all(percents_of(one) == list(percents) for one in nodes) and all(one.bounds == inputs[0].bounds for one in inputs),
          "its columns differ in percentiles or partitions")
     columns = beside([translator.beside(inputs[0], one.frame) for one in nodes]).astype("float64")
-    check_variance(translator, columns)
-    found = summaries(columns, inputs[0].bounds, functools.partial(percentiles_of_columns, percents), "float64")
-    lazy = _rowwise.rowwise(Description(percents), found.repartition(npartitions=1),
-                            *(getattr(columns, name)() for name in STATISTICS),
+    if any(one.operand("split_every") is not False for one in nodes):  # Dask skips NaN at each level of its tree
+        check_variance(translator, columns)
+    found = summaries(columns, inputs[0].bounds, functools.partial(summaries_of_columns, percents), "float64")
+    lazy = _rowwise.rowwise(Description(percents), found.repartition(npartitions=1), columns.min(), columns.max(),
                             meta=pd.DataFrame({**dict.fromkeys(columns.columns, 0.0), "label": ["count"]}))
     lazy = lazy.set_index("label", sort=False).rename_axis([None])
     if meta.ndim == 2:
