@@ -15,6 +15,7 @@ import dask  # noqa: E402
 from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, orders, write_sources  # noqa: E402
 from test_guest import run  # noqa: E402
 
+import cdask.dataframe  # noqa: E402
 from cdask import accelerate  # noqa: E402
 from cdask._support._pandas_versions import IS_PANDAS_2  # noqa: E402
 from cdask.accelerate import _compare, _schedulers  # noqa: E402
@@ -226,6 +227,16 @@ def test_first_looks_and_python_strings(folder, form, route):
 def test_describe_of_infinite_values_discards_nothing(tmp_path, cells):
     texts = ["a,b\n" + "".join(f"{cell},1\n" for cell in part.split()) for part in cells.split("|")]
     assert not check(lambda: of_files(tmp_path, *texts, dtype="float64").describe(), NATIVE).discarded
+
+
+@pytest.mark.parametrize("form", ["df.head(3)", "df[df.n > 0].head(3)", "df.tail(3)"])
+def test_a_look_at_one_partition_opens_no_other_file(monkeypatch, folder, form):
+    df, opened, read = SOURCES["parquet"](folder), set(), cdask.dataframe.read_parquet
+    expected = eval(form, {"df": df})
+    monkeypatch.setattr(cdask.dataframe, "read_parquet", lambda urls, *args, **kw: opened.update(urls) or read(urls, *args, **kw))
+    with accelerated():
+        assert_same(eval(form, {"df": df}), expected)
+    assert len(opened) <= 1
 
 
 def test_head_warns_and_fails_as_in_dask(tmp_path):

@@ -7,6 +7,7 @@ from typing import Any
 
 import pandas as pd
 import pyarrow as pa
+from dask.dataframe.dask_expr._expr import Blockwise
 
 from ... import dataframe as dd
 from .._declined import need
@@ -26,8 +27,18 @@ def partitioning_of(info: dict[str, Any]) -> Any:
     return {"flavor": "hive", "schema": pa.schema(types)} if fields else None
 
 
+def is_only_looked_at(translator: Translator, source: Any) -> bool:
+    """Whether head() or tail() takes some of its partitions. Dask selects them when it lowers the expression."""
+    def is_last(node: Any) -> bool:
+        return not isinstance(node, Blockwise)
+
+    return source.npartitions > 1 and all(class_of(one) in ("_expr.Head", "_expr.Tail")
+                                          for one in translator.downstream(source, is_last) if is_last(one))
+
+
 @rule("io.parquet", "ReadParquetFSSpec", pays=True)
 def read_parquet(translator: Translator, node: Any) -> Native:
+    need(not is_only_looked_at(translator, translator.node), "")  # for which the footers of all files would be read in vain
     meta, info, filters = node._meta, node._dataset_info, node.filters
     check_source(meta)
     need(node.engine.__module__ == "dask.dataframe.io.parquet.arrow", "the option engine")
