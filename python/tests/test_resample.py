@@ -364,3 +364,12 @@ def test_threads_leave_the_warning_filters_alone():
     finally:
         sys.setswitchinterval(interval)
     assert warnings.filters == before
+
+
+@pytest.mark.parametrize("zone", ["Europe/Berlin", "America/New_York", "Australia/Lord_Howe"])
+@pytest.mark.parametrize("rule", ["1h", "5h", "D", "W", "MS", "ME"])
+def test_divisions_are_known_in_a_time_zone(zone, rule):
+    rows = pd.DataFrame({"x": range(40)}, index=pd.date_range("2018-09-30 10:00", periods=40, freq="17h", tz=zone))
+    got, want = dd.from_pandas(rows, npartitions=3).resample(rule).sum(), rows.resample(rule).sum()
+    assert got.divisions == (want.index[0], want.index[-1])
+    pd.testing.assert_frame_equal(got.repartition(freq="7D").compute(), want, check_freq=False)

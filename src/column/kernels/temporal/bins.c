@@ -52,8 +52,7 @@ static dk_status fill_range(const struct bins *bins, const struct view *keys, in
     return DK_OK;
 }
 
-/* The times at which clocks show the labels. */
-static dk_status find_times(const struct bins *bins, int64_t nbins, int64_t *labels, dk_error *err)
+dk_status bins_find_times(const struct bins *bins, int64_t nbins, int64_t *labels, dk_error *err)
 {
     struct zone zone;
     if (!bins->is_clock)
@@ -88,7 +87,7 @@ dk_status bins_complete(struct memory *memory, const struct bins *bins, const st
     if (status == DK_OK && nbins)
         status = fill_range(bins, keys, first, nbins, vec.data, *rows, err);
     if (status == DK_OK && nbins)
-        status = find_times(bins, nbins, vec.data, err);
+        status = bins_find_times(bins, nbins, vec.data, err);
     if (status == DK_OK && vec_freeze(&vec, labels) != DK_OK)
         status = error_nomem(err);
     vec_deinit(&vec);

@@ -28,6 +28,9 @@ struct bins {
 
 /* The label of the bin that begins at `key`. False: it is outside of what timestamps can say. */
 bool bins_label(const struct bins *bins, int64_t key, int64_t *out);
+
+/* Replaces labels that are what clocks show by the times at which they do. */
+dk_status bins_find_times(const struct bins *bins, int64_t nbins, int64_t *labels, dk_error *err);
 /* The key at a row of a column of keys. */
 int64_t bins_key_at(const struct view *keys, int64_t row);
 

@@ -272,27 +272,6 @@ static bool read_ends(const dk_table *keys, struct bins *bins)
            bins_label(bins, bins_key_at(view, 1), &bins->ends[1]);
 }
 
-static dk_frame key_of(struct steps *steps, dk_frame labels, const struct wish *wish,
-                       struct bins *bins);
-
-/* The bins of the first and the last label are found as those of all labels are. What cannot be
- * told stays unknown. */
-static void find_ends(struct steps *steps, dk_frame frame, const struct wish *wish,
-                      struct bins *bins)
-{
-    dk_table *divisions = NULL, *keys = NULL;
-    struct bins found = {0};
-    if (!are_fixed(wish) && !has_exact_ends(frame.expression->rows))
-        return;
-    if (dk_frame_divisions(frame, &divisions, NULL) != DK_OK || !divisions)
-        return;
-    dk_frame key = key_of(steps, ends_of(steps, divisions), wish, &found);
-    if (dk_compute(key, &(dk_compute_options){.get = dk_get_sync}, &keys) == DK_OK)
-        bins->has_ends = read_ends(keys, bins);
-    dk_table_unref(keys);
-    dk_table_unref(divisions);
-}
-
 /* ---- groups ---- */
 
 static dk_frame key_of(struct steps *steps, dk_frame labels, const struct wish *wish,
@@ -329,6 +308,35 @@ static dk_frame labels_of_zone(struct steps *steps, dk_frame labels, const char 
     wish->zoned = labels;
     dk_frame utc = step(steps, dk_text(steps->dk, "UTC"));
     return step(steps, dk_call("dt.tz_convert", (const dk_frame[]){labels, utc}, 2));
+}
+
+static bool has_local_clocks(dk_type type)
+{
+    return type_zone(type) && strcmp(zone_name(type_zone(type)), "UTC") != 0;
+}
+
+/* The bins of the first and the last label are found as those of all labels are. What cannot be
+ * told stays unknown. */
+static void find_ends(struct steps *steps, dk_frame frame, const char *rule, struct wish wish,
+                      struct bins *bins)
+{
+    dk_table *divisions = NULL, *keys = NULL;
+    struct bins found = {0};
+    /* The offset of the first midnight moves all bins of hours. */
+    bool counts_hours = has_local_clocks(bins->type) && !bins->is_clock;
+    if ((counts_hours || !are_fixed(&wish)) && !has_exact_ends(frame.expression->rows))
+        return;
+    if (dk_frame_divisions(frame, &divisions, NULL) != DK_OK || !divisions)
+        return;
+    dk_frame ends = ends_of(steps, divisions);
+    if (has_local_clocks(bins->type))
+        ends = labels_of_zone(steps, ends, rule, &wish, &found);
+    dk_frame key = key_of(steps, ends, &wish, &found);
+    if (dk_compute(key, &(dk_compute_options){.get = dk_get_sync}, &keys) == DK_OK)
+        bins->has_ends =
+            read_ends(keys, bins) && bins_find_times(bins, 2, bins->ends, NULL) == DK_OK;
+    dk_table_unref(keys);
+    dk_table_unref(divisions);
 }
 
 /* Whether the origin has a zone as the times have; the epoch is a midnight of theirs. */
@@ -437,13 +445,13 @@ static dk_frame resample(struct steps *steps, dk_frame frame, const char *rule,
         return frame_error(frame.dk, &err);
     dk_frame times = labels;
     struct bins of_zone = {0};
-    if (type_zone(type) && strcmp(zone_name(type_zone(type)), "UTC") != 0)
+    if (has_local_clocks(type))
         times = labels_of_zone(steps, labels, rule, &wish, &of_zone);
     dk_frame key = key_of(steps, times, &wish, &bins);
     bins.is_clock = of_zone.is_clock;
     bins.type = type;
-    if (!options->on && times.expression == labels.expression) /* else a zone's clocks tell */
-        find_ends(steps, frame, &wish, &bins);
+    if (!options->on)
+        find_ends(steps, frame, rule, wish, &bins);
     key = step(steps, dk_rename(key, dk_frame_column_name(labels, 0)));
     const struct dk_expression *groups = step(steps, dk_groupby(frame, key)).expression;
     struct dk_expression wanted = *groups;
