@@ -15,6 +15,7 @@ import dask  # noqa: E402
 from accelerated import SOURCES, accelerated, assert_same, assert_same_files, computed, orders, write_sources  # noqa: E402
 from test_guest import run  # noqa: E402
 
+import cdask.dataframe  # noqa: E402
 from cdask import accelerate  # noqa: E402
 from cdask._support._pandas_versions import IS_PANDAS_2  # noqa: E402
 from cdask.accelerate import _compare, _schedulers  # noqa: E402
@@ -207,7 +208,7 @@ def test_the_unit_of_a_partition_without_dates(tmp_path, first):
 @pytest.mark.parametrize(("form", "route"), [
     ("df[['id', 'x', 's']].describe()", NATIVE), ("df[df.id < 3][['n', 'x']].describe(percentiles=[0.9, 0.125])", NATIVE),
     ("df.x.describe()", NATIVE), ("df[['x']].assign(v=df.x.where(df.k > 9)).describe()", NATIVE), ("df.describe()", PARTLY),
-    ("(df.y / df.n).describe()", PARTLY), ("(df.y / df.n).std()", PARTLY), ("df[['x', 'n']].std()", NATIVE),
+    ("(df.y / df.n).describe()", NATIVE), ("(df.y / df.n).std()", PARTLY), ("df[['x', 'n']].std()", NATIVE),
     ("df.head()", NATIVE), ("(df.n * df.x).head(3)", NATIVE), ("df.s.head(20)", NATIVE), ("df.head(40, npartitions=2)", PARTLY),
     ("df.astype({'city': object})", NATIVE), ("df.s.astype(object)", PARTLY),
     ("df.day.astype(object).str.replace('/', '').astype(float)", NATIVE),
@@ -218,6 +219,24 @@ def test_the_unit_of_a_partition_without_dates(tmp_path, first):
     ("df.day.astype(object).str.extract('(.)/(.)')", NATIVE), ("df.city.astype(object).str.extract('(u)')", PARTLY)])
 def test_first_looks_and_python_strings(folder, form, route):
     check(lambda: eval(form, {"df": SOURCES["csv"](folder)}), route)
+
+
+@pytest.mark.filterwarnings("ignore::RuntimeWarning")
+@pytest.mark.parametrize("cells", ["1 inf 2|3 4", "1 2|-inf", "inf -inf 1|2 3 4", "inf 1|-inf 2|3 5", "inf|inf inf", "inf|NA",
+                                   "NA|inf -inf|2 7", "NA|NA", "2|NA"])
+def test_describe_of_infinite_values_discards_nothing(tmp_path, cells):
+    texts = ["a,b\n" + "".join(f"{cell},1\n" for cell in part.split()) for part in cells.split("|")]
+    assert not check(lambda: of_files(tmp_path, *texts, dtype="float64").describe(), NATIVE).discarded
+
+
+@pytest.mark.parametrize("form", ["df.head(3)", "df[df.n > 0].head(3)", "df.tail(3)"])
+def test_a_look_at_one_partition_opens_no_other_file(monkeypatch, folder, form):
+    df, opened, read = SOURCES["parquet"](folder), set(), cdask.dataframe.read_parquet
+    expected = eval(form, {"df": df})
+    monkeypatch.setattr(cdask.dataframe, "read_parquet", lambda urls, *args, **kw: opened.update(urls) or read(urls, *args, **kw))
+    with accelerated():
+        assert_same(eval(form, {"df": df}), expected)
+    assert len(opened) <= 1
 
 
 def test_head_warns_and_fails_as_in_dask(tmp_path):
