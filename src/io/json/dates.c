@@ -71,8 +71,45 @@ static bool is_month_and_year(struct word word)
            are_digits(sign + 1, 4);
 }
 
+/* Whether they are a date such as "12 28, 2023" or "2023. 12. 28.". */
+static bool are_spaced_numbers(const struct word words[3])
+{
+    for (size_t i = 0; i < 3; i++) {
+        char last = words[i].bytes[words[i].nbytes - 1];
+        if (!are_digits(words[i].bytes, words[i].nbytes - (last == ',' || last == '.')))
+            return false;
+    }
+    return words[1].nbytes < 4 && (words[0].nbytes > 3 || words[2].nbytes > 3);
+}
+
+/* Whether `name` only comments on `offset`, a later word of a date: "-0800 (PST)" of e-mail. */
+static bool is_name_of_offset(struct word offset, struct word name)
+{
+    if (name.nbytes < 5 || name.nbytes > 7 || *name.bytes != '(' ||
+        name.bytes[name.nbytes - 1] != ')')
+        return false;
+    for (size_t i = 1; i < name.nbytes - 1; i++)
+        if (name.bytes[i] < 'A' || name.bytes[i] > 'Z')
+            return false;
+    struct rest rest = {offset.bytes, offset.bytes + offset.nbytes};
+    int ahead;
+    if (plain_is_letter(*offset.bytes) || !take_zone(&rest, &ahead) || rest.at != rest.end)
+        return false;
+    /* pandas reads other offsets than are written in "GMT+0100 (CET)" and "+0100 (GMT)". */
+    bool follows_utc = offset.bytes[-1] != ' ';
+    return !ahead || !(follows_utc || is_zone((struct word){name.bytes + 1, name.nbytes - 2}));
+}
+
+static void swap_last_words(struct word *words, size_t count)
+{
+    struct word last = words[count - 1];
+    words[count - 1] = words[count - 2];
+    words[count - 2] = last;
+}
+
 /* Writes further spellings as date_text.h reads them, in no more bytes: "December 28th, 2023 at
- * 8:19 PM", "12/2023", and "Thu Dec 28 20:19:24 +0000 2023" of Twitter and date(1). */
+ * 8:19 PM", "12/2023", "20:19 28/12/2023", and "Thu Dec 28 20:19:24 +0000 2023" of Twitter and
+ * date(1). */
 static struct word respell(struct word text, char out[DATE_NBYTES_MAX + 1])
 {
     struct word words[DATE_WORDS_MAX];
@@ -82,10 +119,15 @@ static struct word respell(struct word text, char out[DATE_NBYTES_MAX + 1])
         words[count++] = (struct word){words[0].bytes, words[0].nbytes - 5};
         words[0] = (struct word){words[0].bytes + words[0].nbytes - 4, 4};
         separator = '-';
-    } else if (count > 2 && is_zone(words[count - 2])) {
-        struct word year = words[count - 1];
-        words[count - 1] = words[count - 2];
-        words[count - 2] = year;
+    } else if (count == 3 && are_spaced_numbers(words)) {
+        for (size_t i = 0; i < count; i++)
+            words[i].nbytes -= !is_digit(words[i].bytes[words[i].nbytes - 1]);
+        separator = '/';
+    } else if (count > 2 && is_name_of_offset(words[count - 2], words[count - 1])) {
+        count--;
+    } else if ((count > 2 && is_zone(words[count - 2])) ||
+               (count == 2 && memchr(words[0].bytes, ':', words[0].nbytes))) {
+        swap_last_words(words, count);
     }
     for (size_t i = 0; i < count; i++) {
         memcpy(out + nbytes, words[i].bytes, words[i].nbytes);
