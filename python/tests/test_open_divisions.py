@@ -349,3 +349,15 @@ def test_a_task_looks_at_the_divisions_of_captured_rows(tmp_path):
             df = SOURCES["map_partitions"](noting(tmp_path / name)).set_index("key")
             assert client.submit(lambda look=look, rows=lambda df=df: df: look(rows())).result() == look(lazy().set_index("key"))
             assert noted(tmp_path / name) == IDS
+
+
+@pytest.mark.parametrize("look", [lambda made: None, lambda made: made.divisions], ids=["computed", "looked at"])
+def test_operator_of_equal_calls(tmp_path, look):
+    """Both calls build the same rows, so the operator has aligned nothing when the divisions of the first are found."""
+    for i, part in enumerate(PARTS):
+        part[["id", "key", "n"]].to_csv(tmp_path / f"{i}.csv", index=False)
+    rows = dd.read_csv(tmp_path / "*.csv").map_partitions(lambda part: part.assign(other=part.key * 2))
+    made = rows.set_index("other").id + rows.set_index("other").n
+    look(made)
+    want = DATA.sort_values("key")
+    assert made.compute().tolist() == (want.id + want.n).tolist()

@@ -224,9 +224,17 @@ def prepare_divisions(scheduler: Any = None, computes: bool = False) -> None:
             journal().scheduler = scheduler
             raise Unprepared(scheduler)
         prepare_guesses(step, False, scheduler, step.divisions.use)
-        raise Unprepared(scheduler, find=functools.partial(_open_divisions.find, step, scheduler, computes))
+        raise Unprepared(scheduler, find=functools.partial(find_divisions, step, scheduler, computes))
     if not computes:
         _open_divisions.fix_found()
+
+
+def find_divisions(step: Step, scheduler: Any, computes: bool) -> None:
+    """Goes on to the next open ones before later calls are replayed: two equal calls of set_index() build the same rows, which
+    an operator cannot align while only one has its divisions."""
+    _open_divisions.find(step, scheduler, computes)
+    if _open_divisions.next_due(_running.call, computes):
+        prepare_divisions(scheduler, computes)
 
 
 def prepare_guesses(step: Step, settles: bool, scheduler: Any, use: Use | None) -> None:
