@@ -15,6 +15,7 @@ MESSAGES: dict[str, Callable] = {
     "does not match length": lambda df: df[[True, False]].compute(),
     r"write \(a > 1\) & \(b < 3\)": lambda df: df[df.x > 1 and df.x < 3],
     "it is partition_on=": lambda df: df.to_parquet("unused", partition_cols=["x"]),
+    "no lazy positions": lambda df: df.x.iloc[df.index],
     "it is write_index=": lambda df: df.to_parquet("unused", index=False),
     "axis=0 combines": lambda df: df.sub(df.x), "sort_index": lambda df: df.iloc[::-1],
     "compute or persist a part of it": lambda df: reduce(lambda lazy, _: lazy + 1, range(2100), df.x)}

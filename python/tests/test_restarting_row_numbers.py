@@ -85,6 +85,9 @@ SAME_DATAFRAME = """
     df.loc[df.groupby("shop").x.idxmax()].drop(df.x.idxmax())
     df.id.loc[df[df.x < 0].index.max():]
     df.drop(df.index[df.x < 0])
+    df.drop(df.index[:5])
+    df.drop(df.sort_values("x").iloc[-2:].index)
+    df.x[df[df.y > 20].index]
     df.drop(index=df.groupby("shop").x.idxmax())
     df.drop(df[df.duplicated("shop")].index)
     df[df.y > 5].drop(df[df.x < 0].index, errors="ignore")

@@ -11,8 +11,10 @@ import pandas as pd
 
 from ..._conversion import _labels
 from ...delayed import Delayed
+from .._calls import _row_ids
 from .._calls._native import size_of
 from .._expression._collections import Collection
+from .._expression._kinds import SeriesBase
 from .._functions import _rowwise
 from .._functions._numbered import is_mask, numbers_of, placed
 from . import _scalar_results
@@ -51,6 +53,8 @@ def rows_at(rows: Any, places: slice) -> Any:
     needed = at_edge(places)
     if needed is None:
         return numbered_at(rows, places, step)
+    if step == 1 and _row_ids.restart(_row_ids.index_if_lazy(rows)):  # a function would hide which rows these are
+        return numbered_at(rows, places, step).repartition(npartitions=1)
     example = rows._example()
     edges = _rowwise.rowwise(cut, rows, *needed, meta=example).repartition(npartitions=1)
     return _rowwise.rowwise(cut, edges, places.start, places.stop, places.step, meta=example)
@@ -129,6 +133,8 @@ def by_place(rows: Any, place: Any) -> Any:
             return value_at(rows, int(place))
         end = f"head({place + 1}).iloc[{place}]" if place >= 0 else f"tail({-place}).iloc[{place}]"
         raise NotImplementedError(f"iloc[{place}]: a single row is not a lazy object; use {end} instead")
+    if isinstance(place, SeriesBase) and place.dtype.kind in "iu":
+        raise TypeError("iloc[...] takes no lazy positions: compute() them first, or use loc for index values")
     if pd.api.types.is_list_like(place):
         return rows[place] if hasattr(place, "npartitions") else listed_at(rows, place)
     raise TypeError(f"iloc[{place!r}]: positions are integers; loc selects rows by index value")

@@ -49,7 +49,7 @@ def of_series(rows: Any, key: Any) -> Any:
     if is_dask_array(key) and key.dtype == bool:
         return rows.loc[key]
     if isinstance(key, SeriesBase):
-        return filtered(rows, key)
+        return rows.loc[key] if key.dtype.kind in "iu" else filtered(rows, key)
     if callable(key):
         return rows[called_with(rows, key, "[...]")]
     if isinstance(key, (list, np.ndarray)) and is_mask(key):
