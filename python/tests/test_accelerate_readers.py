@@ -192,6 +192,13 @@ def test_an_odd_file_among_those_that_are_parsed_together(tmp_path, last, option
     compared(lambda: dd.read_csv(tmp_path / "*.csv", **options).astype("string"))
 
 
+@pytest.mark.parametrize(("first", "last"), [("x", "007"), ("1.5", "-0")])
+def test_names_for_some_columns_of_files_that_are_parsed_together(tmp_path, first, last):
+    for i, cell in enumerate([first, first, last]):
+        (tmp_path / f"{i}.csv").write_text(f"{first},{cell},{first}\n")
+    assert compared(lambda: dd.read_csv(tmp_path / "*.csv", names=["a", "b"], usecols=[1, 2], index_col=False))
+
+
 @pytest.mark.parametrize("skipped", [0, 30], ids=["dense", "sparse"])
 @pytest.mark.parametrize(("written", "options"), [
     ({}, {}), ({}, {"blocksize": 150}), ({"float_format": "%.0f"}, {}), ({"float_format": "%.0f"}, {"dtype": {"x": float}}),

@@ -156,7 +156,8 @@ class Peeks:
         lines = [line for start in starts for line in start.lines]
         lines[:0] = lines[:1]
         with contextlib.suppress(ValueError, KeyError):
-            rows = self.parsed(starts[0], io.BytesIO(before + b"\n".join(lines)), usecols=None, on_bad_lines="error")
+            rows = self.parsed(starts[0], io.BytesIO(before + b"\n".join(lines)), usecols=None, index_col=None,
+                               on_bad_lines="error")
             if len(rows) == len(lines) and has_default_index(rows):
                 ends = list(itertools.accumulate(len(start.lines) for start in starts))
                 return np.split(np.asarray(rows[list(self.proofs)], object)[1:], ends[:-1])
