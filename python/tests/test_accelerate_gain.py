@@ -34,6 +34,13 @@ def test_dask_joins_rows_in_memory_with_a_lookup_table():
     assert not entries[-1].native and "in memory" in entries[-1].reasons[0]
 
 
+def test_it_waits_for_persisted_rows_with_their_own_client(folder):
+    with distributed.Client(n_workers=1, threads_per_worker=1, processes=False, protocol="tcp", host="127.0.0.1",
+                            dashboard_address=None, set_as_default=False) as client, accelerated() as entries:
+        assert client.persist(SOURCES["csv"](folder)).groupby("k").x.sum().sum().compute(scheduler=client) == ROWS.x.sum()
+    assert "too small" in entries[-1].reasons[0]
+
+
 class TestOnCluster:
     @pytest.fixture(scope="class")
     def client(self):

@@ -78,7 +78,8 @@ def wait_for_sizes(nodes: Sequence[Any]) -> None:
     from distributed import wait
     for node in nodes:
         if node._name in _metas and (futures := futures_of(node)):
-            wait(futures, return_when="FIRST_COMPLETED")
+            with futures[0].client.as_current():  # else the default client would bind them to its own event loop
+                wait(futures, return_when="FIRST_COMPLETED")
 
 
 def may_be_large(futures: Sequence[Any]) -> bool:
