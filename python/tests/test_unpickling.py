@@ -8,6 +8,7 @@ import pytest
 
 import cdask
 from cdask._serializing import _pickling
+from cdask._support import _worker_imports
 
 # The package is entered by `late` while another thread is in `early`. Each then waits for the other's module.
 PACKAGE = {"__init__": "from . import early, late\n",
@@ -61,3 +62,13 @@ def test_the_event_loop_of_dasks_worker_waits_while_a_task_imports(tmp_path, mon
     with distributed.Client(processes=False, n_workers=1, dashboard_address=None, set_as_default=False) as client:
         client.submit(lambda: _pickling.unpickled(data) and None).result()
     assert sys.modules.pop("witness").Witness.is_loop_held
+
+
+def test_a_process_that_a_task_forks_waits_for_no_event_loop():
+    def has_loops():
+        in_child = cdask.delayed(lambda: _worker_imports.loop_of_worker() is not None)()
+        return _worker_imports.loop_of_worker() is not None, in_child.compute(scheduler="processes")
+
+    distributed = pytest.importorskip("distributed")
+    with distributed.Client(processes=False, n_workers=1, dashboard_address=None, set_as_default=False) as client:
+        assert client.submit(has_loops).result() == (True, False)

@@ -21,7 +21,8 @@ def loop_of_worker() -> Any:
     worker = getattr(state, "execution_state", {}).get("worker")
     if worker is None or type(worker).__module__.startswith("cdask.") or worker.thread_id == threading.get_ident():
         return None
-    return worker.loop
+    # The thread that forks becomes the child's main thread. It keeps the task's state, but nothing runs the loop there.
+    return None if threading.current_thread() is threading.main_thread() else worker.loop
 
 
 @contextlib.contextmanager
