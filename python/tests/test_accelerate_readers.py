@@ -199,6 +199,13 @@ def test_names_for_some_columns_of_files_that_are_parsed_together(tmp_path, firs
     assert compared(lambda: dd.read_csv(tmp_path / "*.csv", names=["a", "b"], usecols=[1, 2], index_col=False))
 
 
+@pytest.mark.parametrize(("first", "last"), [("x", "007"), ("1.5", "-0")])
+def test_a_byte_order_mark_is_no_part_of_the_first_cell(tmp_path, first, last):
+    for i, cell in enumerate([first, first, last]):
+        (tmp_path / f"{i}.csv").write_text(f"{cell},1\n", "utf-8-sig")
+    assert compared(lambda: dd.read_csv(tmp_path / "*.csv", names=["a", "b"]))
+
+
 @pytest.mark.parametrize("skipped", [0, 30], ids=["dense", "sparse"])
 @pytest.mark.parametrize(("written", "options"), [
     ({}, {}), ({}, {"blocksize": 150}), ({"float_format": "%.0f"}, {}), ({"float_format": "%.0f"}, {"dtype": {"x": float}}),

@@ -3,6 +3,7 @@
 One call of pandas costs as much as Dask's task for a small file. So blocks that begin alike are parsed together."""
 from __future__ import annotations
 
+import codecs
 import collections
 import contextlib
 import dataclasses
@@ -132,6 +133,8 @@ class Peeks:
         if type(skipped) is not int or not isinstance(header, int | None) or not is_like_ascii(self.options):
             return None
         count, file = skipped + (0 if header is None else header + 1), io.BytesIO(start.data)
+        if not count and start.data.startswith(codecs.BOM_UTF8):  # which would be part of a cell after other rows
+            return None
         lines = [*itertools.islice(file, skipped),
                  *itertools.islice((line for line in file if not line.startswith(self.ignored)), count - skipped + PEEK_NROWS)]
         plain = [line.removesuffix(b"\n") for line in itertools.takewhile(self.is_plain, lines)]
