@@ -29,7 +29,7 @@ CALLS = {
     "compute": lambda function, _: mapped(function).compute(),
     "persist": lambda function, _: mapped(function).persist(),
     "head": lambda function, _: mapped(function).head(1),
-    "set_index": lambda function, _: mapped(function).set_index("x", divisions=[0, 2, 9]),
+    "set_index": lambda function, _: mapped(function).set_index("x").divisions,
     "to_csv": lambda function, folder: mapped(function).to_csv(folder / "a.csv", single_file=True, float_format=str),
     "delayed": lambda function, _: cdask.delayed(function)(function).compute(),
     "dict": lambda function, _: cdask.threaded.get({"x": (function, function)}, "x"),

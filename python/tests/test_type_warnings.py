@@ -389,3 +389,11 @@ def test_categories_of_meta_need_no_early_rows(step):
         df = lazy().map_partitions(lambda part: part.assign(band=own.some(part.i)), meta={**ROWS.dtypes, "band": BANDS})
         assert step(df).compute() == step(ROWS.assign(band=own.values))
     assert texts == [] and sorted(own.seen) == list(range(6))
+
+
+@pytest.mark.parametrize("declared", ["float64", "Sparse[float64]"])
+@pytest.mark.parametrize("made", ["Sparse[float64]", "Sparse[float32]", "Sparse[int64]"])
+@pytest.mark.filterwarnings("ignore")
+def test_sparse_results_keep_their_values(made, declared):
+    column = dd.from_pandas(pd.Series([1, 0, 2], name="x"), npartitions=2)
+    assert column.map_partitions(lambda part: part.astype(made), meta=("x", declared)).compute().tolist() == [1, 0, 2]

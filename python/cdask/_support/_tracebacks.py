@@ -13,7 +13,7 @@ from .. import config
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 
-SETTING = "full_tracebacks"
+SETTING = "full_tracebacks"  # CDASK_FULL_TRACEBACKS in the environment
 PACKAGE = os.path.dirname(os.path.dirname(__file__)) + os.sep
 # The packages that cdask calls for its own work. An error that ends in them may well be cdask's.
 CALLED = """aiobotocore aiohttp botocore cloudpickle dask dateutil deltalake distributed fsspec gcsfs matplotlib narwhals

@@ -11,6 +11,7 @@ import pandas as pd
 
 from ..._binding._single_warnings import SingleWarning, is_first, refute, show
 from ..._computing._steps import as_when_built
+from ..._conversion._sparse import dense, dense_dtype
 from .._types._integers import numpy_dtype
 
 NOUNS = {"i": "integers", "u": "integers", "f": "floats", "M": "timestamps", "m": "durations"}
@@ -68,11 +69,16 @@ def has_other_unit(found: Any, wanted: Any) -> bool:
     return found.kind == wanted.kind and None not in units and units[0] != units[1]
 
 
+def width_of(numbers: Any) -> int:
+    """In bytes. Sparse and other extension dtypes have no itemsize."""
+    return np.dtype(numpy_dtype(numbers) if hasattr(numbers, "numpy_dtype") else numbers.type).itemsize
+
+
 def is_wider(wanted: Any, found: Any) -> bool:
     """Whether pandas gives `wanted` if it concatenates both."""
     if has_other_unit(found, wanted):
         return UNITS.index(unit_of(wanted)) > UNITS.index(unit_of(found))
-    return wanted.kind == "f" and (found.kind in "iu" or found.itemsize < wanted.itemsize)
+    return wanted.kind == "f" and (found.kind in "iu" or width_of(found) < width_of(wanted))
 
 
 def print_differently(floats: pd.Series, wanted: Any) -> bool:
@@ -88,6 +94,7 @@ def lost_dtype(column: pd.Series, wanted: Any) -> Any:
     """The dtype of the values, if their conversion to `wanted` shows. Else None."""
     if isinstance(column.dtype, pd.CategoricalDtype):
         column = column.cat.categories.to_series()
+    column = dense(column)
     found = column.dtype
     if found.kind == "O":
         inferred = pd.api.types.infer_dtype(column)
@@ -135,7 +142,7 @@ class DeclaredNumbers:
         for i, (label, found) in enumerate([(None, made.dtype)] if made.ndim == 1 else made.dtypes.items()):
             if (declared := self.dtypes.get(label)) is None:
                 continue
-            if declared.kind == "f" and found.kind == "f" and found.itemsize == declared.itemsize or (
+            if declared.kind == "f" and found.kind == "f" and width_of(found) == width_of(declared) or (
                     declared.kind in "mM" and found == declared):
                 refute_from_task(self.key_of(label))
             elif isinstance(declared, np.dtype) and declared.kind in "iu" and found.kind in "iu" and \
@@ -145,6 +152,7 @@ class DeclaredNumbers:
     def check(self, label: Any, column: pd.Series, wanted: Any) -> None:
         """For a column that becomes `wanted`. A type that other results have widened has its own warning."""
         declared = self.index if label == INDEX else self.dtypes.get(label)
+        wanted = dense_dtype(wanted)
         if declared is None or column.dtype == wanted or NOUNS.get(wanted.kind, "") != NOUNS.get(declared.kind) or \
                 has_other_unit(wanted, declared) or (found := lost_dtype(column, wanted)) is None:
             return

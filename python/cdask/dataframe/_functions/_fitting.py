@@ -9,6 +9,7 @@ import pandas as pd
 
 from ... import _tasks
 from ...delayed import delayed
+from ..._conversion._sparse import dense, dense_dtype
 from .._calls._arguments import refuse_lazy
 from .._expression._kinds import ScalarBase
 from .._support._typed import Typed, type_with_na, with_columns
@@ -90,6 +91,7 @@ def fitted(column: pd.Series, wanted: Any) -> pd.Series:
         column = column.astype(object).infer_objects()
     if not is_numeric(wanted):
         return column
+    column, wanted = dense(column), dense_dtype(wanted)
     typed = column.convert_dtypes() if column.dtype == object else column
     if typed.dtype == object and any(issubclass(kind, ScalarBase) for kind in set(map(type, column.array))):
         # A function that uses a lazy reduction returns lazy scalars, and `meta` asks for their values.
