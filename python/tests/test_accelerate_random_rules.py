@@ -112,6 +112,7 @@ def check(folder, kind, source, form, end, steps=()):
     with contextlib.ExitStack() as stack:
         stack.enter_context(dask.config.set({"dataframe.shuffle.method": method}))
         if method == "p2p":
+            stack.enter_context(pytest.MonkeyPatch.context()).setattr("cdask.accelerate._gain.FILE_NBYTES_MIN", 0)
             stack.enter_context(distributed.Client(n_workers=1, threads_per_worker=1, processes=False, dashboard_address=None))
         expected = outcome_of(names_for(folder, kind, source), form, end, steps)
         accelerate.install()  # without a report, which translates steps that no plan has

@@ -17,9 +17,10 @@ from .._for_dask._dask_api import Task, TaskRef, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled, joint_graphs
 from .._on_dask._dask_protocol import expression_of
 from .._serializing import _pickling
+from ..dataframe._calls._arguments import operand
+from ..dataframe._calls._native import made_of
 from ..dataframe._calls._same_rows import columns_of, have_other_rows
 from ..dataframe._expression._kinds import FrameBase, SeriesBase
-from ..dataframe._translation._conditions import native as native_call
 from . import _rules
 from ._discards import Discards
 from ._guarded_task import run
@@ -56,7 +57,8 @@ def true_rows(group: list[Doubt], doubts: dict[Doubt, Any]) -> Any:
     positions: Any = -1
     for position, (doubt, mask) in reversed(list(enumerate(doubts.items()))):
         if doubt in group:
-            positions = native_call("case", functools.reduce(operator.or_, columns_of(mask)), position, positions)
+            is_true = functools.reduce(operator.or_, columns_of(mask))
+            positions = made_of("case", is_true, [operand(position), operand(positions)])
     return positions[positions >= 0]
 
 

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 
 from ...dataframe._calls._native import made_of
-from ...dataframe._operations._to_numeric_timedelta import parsed_as
+from ...dataframe._operations import _to_numeric_timedelta
 from .._declined import need
 from .._translator import Native, Translator, class_of, rule
 from ._arguments import need_defaults, options_of
@@ -18,7 +18,7 @@ MISSING, INTEGER, FLOAT = range(3)  # what a string gives. Nullable integers can
 
 
 def parsed_floats(strings: Any) -> Any:
-    return parsed_as(strings, np.dtype("float64"), "coerce")
+    return _to_numeric_timedelta.parsed_as(strings, np.dtype("float64"), "coerce")
 
 
 def becomes_floats(classes: pd.Series) -> bool:

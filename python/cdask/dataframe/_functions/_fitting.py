@@ -8,8 +8,8 @@ import numpy as np
 import pandas as pd
 
 from ... import _tasks
-from ...delayed import delayed
 from ..._conversion._sparse import dense, dense_dtype
+from ...delayed import delayed
 from .._calls._arguments import refuse_lazy
 from .._expression._kinds import ScalarBase
 from .._support._typed import Typed, type_with_na, with_columns

@@ -15,6 +15,7 @@ import pyarrow as pa
 from ... import _tasks
 from ..._computing import _replay
 from ..._conversion import _carried, _labels
+from ..._conversion._sparse import dense, dense_dtype
 from ..._support._pandas_versions import STR
 from .._support._exact_results import EXACT_IN_FLOAT
 from .._support._typed import nullable, type_with_na
@@ -114,7 +115,8 @@ def of_both_categories(first: pd.Index, other: pd.Index) -> pd.Series | None:
 
 
 def conformed_numbers(column: pd.Series, wanted: Any, is_real: bool) -> pd.Series | None:
-    found, wanted = numpy_dtype(column.dtype), numpy_dtype(wanted)
+    column = dense(column)
+    found, wanted = numpy_dtype(column.dtype), numpy_dtype(dense_dtype(wanted))
     if found == wanted:
         return column
     if column.isna().all():
