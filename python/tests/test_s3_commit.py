@@ -195,7 +195,7 @@ def test_without_the_right_to_list_one_input_or_other_files_are_replaced(s3):
 
 def test_new_files_are_taken_back(s3):
     s3.proxy.fault = lambda request: request.command == "PUT" and request.path.endswith("part.1.parquet") and refuse(request)
-    with pytest.raises(OSError, match=r"commit: s3://\S+part.1.parquet: .*ExpiredToken"):
+    with pytest.raises(OSError, match=r"^s3://\S+part.1.parquet: .*ExpiredToken"):
         parquet(rows_of(NEW), s3.url, IN_TURN)
     assert not s3.names()
 

@@ -5,6 +5,7 @@ is corrected only a few times. _replay.py builds the expressions again.
 """
 from __future__ import annotations
 
+import weakref
 from collections.abc import Collection
 from typing import Any, NamedTuple
 
@@ -41,6 +42,10 @@ class Correction(NamedTuple):
     has_real_index: bool = False
     had_integers: bool = False  # in a column that they could not hold
     firsts: dict[str, tuple[float, int]] | None = None  # if results decide the order of the columns (_column_order.py)
+
+
+# By call and column. It is no attribute of the call, since a forked worker whose call has changed is replaced.
+_first_categories: weakref.WeakKeyDictionary[Any, dict[int, pd.Index]] = weakref.WeakKeyDictionary()
 
 
 def corrected(guess: _replay.Guess | None) -> Any:
@@ -299,12 +304,12 @@ class Checked:
 
     def compare_categories(self, made: Any) -> None:
         """meta="category" names no type of the values, so the first partition that this process has seen sets it."""
-        firsts = vars(self).setdefault("first_categories", {})
         for i, wanted in enumerate(dtypes_of(self.meta)):
             if not isinstance(wanted, pd.CategoricalDtype) or (label := labels_of(self.meta)[i]) in self.known.real:
                 continue
             if (found := dtypes_of(made)[i]) != "category" or found.categories.inferred_type in MIXED or found.categories.empty:
                 continue
+            firsts = _first_categories.setdefault(self, {})
             first = firsts.setdefault(i, own := found.categories.infer_objects()[:1].copy(deep=True))
             if (both := of_both_categories(first, own)) is not None:
                 columns = self.examples()

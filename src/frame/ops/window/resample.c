@@ -323,13 +323,13 @@ static void find_ends(struct steps *steps, dk_frame frame, const char *rule, str
     dk_table *divisions = NULL, *keys = NULL;
     struct bins found = {0};
     /* The offset of the first midnight moves all bins of hours. */
-    bool counts_hours = has_local_clocks(bins->type) && !bins->is_clock;
+    bool counts_hours = has_local_clocks((dk_type)bins->type) && !bins->is_clock;
     if ((counts_hours || !are_fixed(&wish)) && !has_exact_ends(frame.expression->rows))
         return;
     if (dk_frame_divisions(frame, &divisions, NULL) != DK_OK || !divisions)
         return;
     dk_frame ends = ends_of(steps, divisions);
-    if (has_local_clocks(bins->type))
+    if (has_local_clocks((dk_type)bins->type))
         ends = labels_of_zone(steps, ends, rule, &wish, &found);
     dk_frame key = key_of(steps, ends, &wish, &found);
     if (dk_compute(key, &(dk_compute_options){.get = dk_get_sync}, &keys) == DK_OK)
