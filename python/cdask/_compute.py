@@ -27,7 +27,7 @@ from ._support._clients import by_handle, default_client, default_dask_client, i
 from ._binding._errors import check, taken, tell_part, text
 from ._binding._ignored import without_ignored
 from ._binding._kept_futures import futures_of_frame, kept_futures
-from ._binding._lifetime import Lazy, as_persisted
+from ._binding._lifetime import as_persisted
 from ._conversion._native_value import NativeValue
 from ._binding._warnings import Told
 
@@ -259,18 +259,13 @@ def futures_behind(persisted: Sequence[Any]) -> list[Any]:
 def persist(lazies, **options):
     """Computes lazy objects and returns a list of lazy objects that have the results. Work that they share is done
     once."""
-    chosen = Options(**options)
-    is_local = chosen.cluster is None and chosen.dask_client is None and not chosen.foreign_get
-    witnessed = [lazy._witnesses() if is_local else Lazy._witnesses(lazy) for lazy in lazies]
-    lazies = [*lazies, *(one for witnesses, _ in witnessed for one in witnesses)]
     kept = (_abi.dk_frame * len(lazies))()
+    chosen = Options(**options)
     if chosen.cluster is not None:
         _replay.prepare(True, chosen.cluster, use_of(frame_array(lazies)))
     with Told():
         run_on(_abi.dk_persist, lazies, chosen, kept, discard=lambda: [*map(_abi.dk_forget, kept)])
-        made = [lazy._kept(frame) for lazy, frame in zip(lazies, kept)]
-    found = iter(made[len(witnessed):])
-    return [as_persisted(finish(one, [next(found) for _ in witnesses])) for one, (witnesses, finish) in zip(made, witnessed)]
+        return [as_persisted(lazy._kept(frame)) for lazy, frame in zip(lazies, kept)]
 
 
 def computed_values(lazies, options):

@@ -341,20 +341,6 @@ def test_only_columns_that_had_nulls_are_warned_of(sources, source):
         assert len(texts) == (NULLS[origin](ROWS, n).x.dtype.kind == "f") == (n == 2), (origin, removal, n)
 
 
-@pytest.mark.parametrize("removal", REMOVALS)
-def test_persisted_rows_know_whether_they_had_nulls(removal):
-    for n in (2, 3):
-        own = Results(ROWS.i)
-        df = lazy().assign(seen=lazy().i.map_partitions(own.some, meta=("x", "int64")))
-        kept = REMOVALS[removal](joined(df[df.seen >= 0], n) if removal in ("fillna", "filter") else joined(lazy(), n)).persist()
-        assert len(own.seen) <= len(ROWS) and len(warnings_of_function(kept)) == (n == 2)
-
-
-def test_nulls_that_persist_has_kept_are_still_noticed():
-    kept = joined(lazy(), 3).fillna(0).assign(x=lambda df: df.x.where(df.k < 3)).persist()
-    assert len(warnings_of_function(kept.fillna(0))) == 1
-
-
 def test_a_column_that_concat_adds_has_had_nulls():
     assert len(warnings_of_function(dd.concat([lazy().assign(x=1), lazy()]).dropna())) == 1
 

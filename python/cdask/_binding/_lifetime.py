@@ -131,10 +131,6 @@ class Lazy:
         """What the library computes for this object, and what converts the Python object of that result."""
         return self, self._finish
 
-    def _witnesses(self) -> tuple[list[Any], Callable[[Any, list[Any]], Any]]:
-        """What a local persist() computes beside this object, and what gives the result of it and of these, once persisted."""
-        return [], lambda kept, _: kept
-
     def _finish(self, value):
         """Converts the Python object of the library's result to what compute() returns."""
         return value

@@ -29,7 +29,6 @@ from ._expression._index_levels import level_called
 from ._expression._kinds import RowsBase, new_collection, new_scalar
 from ._formats import _sql_writing, _writing
 from ._formats._file_systems import with_storage
-from ._formats._persisted_nulls import counts_of_nulls
 from ._functions import _mapped, _meta, _rowwise
 from ._operations import (
     _agg,
@@ -96,7 +95,6 @@ class Rows(RowsBase, Foreign, Operators):
 
     __slots__ = ()
     __pandas_priority__ = 5000  # more than a pandas.DataFrame has, which therefore leaves operators to us
-    _witnesses = counts_of_nulls
 
     # ---- Attributes ----
 

@@ -291,39 +291,16 @@ static bool needs_mark(const struct col *column, enum lineage_mark mark)
     return column->has_none || search.nwitnesses || search.removes_expected;
 }
 
-static const struct col *with_mark(dk_context *dk, const struct col *column, enum lineage_mark mark)
+const struct col *lineage_marked(dk_context *dk, const struct col *column, enum lineage_mark mark)
 {
+    if (!needs_mark(column, mark))
+        return column;
     struct col wanted = *column;
     wanted.node = (struct node){0};
     wanted.mark = mark;
     if (column->literal)
         column_ref(column->literal);
     return col_intern(dk->expressions, &wanted);
-}
-
-const struct col *lineage_marked(dk_context *dk, const struct col *column, enum lineage_mark mark)
-{
-    return needs_mark(column, mark) ? with_mark(dk, column, mark) : column;
-}
-
-/* Persisted integers may still have nulls that no step has removed. */
-static dk_frame without_removed_nulls(dk_frame x, int64_t position)
-{
-    const struct dk_expression *all = x.expression;
-    if (position < 0 || position >= all->ncolumns ||
-        all->columns[position]->mark != LINEAGE_REMOVED_NULLS)
-        return x;
-    struct columns out;
-    dk_frame made = frame_nomem(x.dk);
-    if (columns_init(&out, x.dk->memory, all->ncolumns) == DK_OK) {
-        for (int32_t i = 0; i < all->ncolumns; i++)
-            out.columns[i] = all->columns[i];
-        out.columns[position] = with_mark(x.dk, all->columns[position], LINEAGE_EXPECTS_NULLS);
-        if (out.columns[position])
-            made = frame_new(x.dk, all->shape, all->rows, all->ncolumns, all->names, out.columns);
-    }
-    columns_deinit(&out);
-    return made;
 }
 
 static dk_frame marked_frame(dk_frame x, enum lineage_mark mark)
@@ -416,10 +393,6 @@ dk_frame lineage_call(const char *name, const dk_frame *inputs, size_t ninputs)
         return columns_with_none(x);
     if (shape == SHAPE_SERIES && strcmp(name, "unwitnessed") == 0)
         return search_from(x.expression->columns[0]).is_unwitnessed ? x : without_columns(x);
-    if (has_rows && ninputs == 2 && is_integer_literal(inputs[1]) &&
-        strcmp(name, "set_complete") == 0)
-        return without_removed_nulls(x,
-                                     view_int(&inputs[1].expression->columns[0]->literal->view, 0));
     bool is_paired = strcmp(name, "paired_witness") == 0;
     if (shape == SHAPE_SERIES && ninputs == 2 && is_integer_literal(inputs[1]) &&
         (is_paired || strcmp(name, "whole_witness") == 0))

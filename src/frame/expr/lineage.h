@@ -12,7 +12,6 @@
  *   set_cast(x)   `x`, which a user has cast, so that pandas has the same types.
  *   set_passed(x) `x`, the results of a task function such as pandas' fillna().
  *   set_nulls(x)  `x`, whose integers may have new nulls, as after a lookup.
- *   set_complete(x, k)  `x`, whose k-th column was persisted and had no nulls to remove.
  *   with_none(x)  The columns whose missing strings are None.
  *
  * A *witness* of an integer series is the input of a step that may have removed its nulls:
