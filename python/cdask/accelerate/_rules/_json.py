@@ -16,7 +16,7 @@ import pandas as pd
 from dask.dataframe.io.json import read_json_file
 
 from ... import dataframe as dd
-from ..._support._pandas_versions import STR
+from ..._support._pandas_versions import IS_PANDAS_2, STR
 from ...dataframe._calls._native import made_of
 from .._declined import need
 from .._dtypes import check_source
@@ -72,17 +72,29 @@ def blocksize_of(blocks: Sequence[Block]) -> int | None:
     return min(((one.offset + (one.length or 0)) // counts[one.file.path] for one in ends), default=None)
 
 
+def key_pattern(labels: list[str]) -> str:
+    """A regular expression for what precedes a value of one of these columns."""
+    spellings = {json.dumps(label, ensure_ascii=is_ascii) for label in labels for is_ascii in (False, True)}
+    keys = "|".join(sorted(map(re.escape, spellings | {one.replace("/", r"\/") for one in spellings})))
+    return rf"(?:{keys})\s*:\s*"
+
+
 def check_quotes(translator: Translator, files: Files, floats: list[str], strings: list[str], times: list[str]) -> None:
     """The engine gives a value as it is written, without telling whether it had quotes. Unless a date begins with the year,
-    pandas may take another number for the day, or another century."""
-    def keys(labels: list[str]) -> str:
-        spellings = {json.dumps(label, ensure_ascii=is_ascii) for label in labels for is_ascii in (False, True)}
-        return "|".join(sorted(map(re.escape, spellings | {one.replace("/", r"\/") for one in spellings})))
-
-    starts = (floats, '"'), (strings, r'[^"nN\s]'), (times, r'"\d{0,3}[^\d"]')
-    if odd := [rf"(?:{keys(labels)})\s*:\s*{start}" for labels, start in starts if labels]:
+    pandas may take another number for the day, or another century. pandas 2 takes a string of digits for an epoch time."""
+    starts = (floats, '"'), (strings, r'[^"nN\s]'), (times, r'"(?:\d{0,3}[^\d"]|\d+(?:\.\d*)?\s*")')
+    if odd := [key_pattern(labels) + start for labels, start in starts if labels]:
         need(not translator.occurs(files.lines().str.contains("|".join(odd))),
-             "a column has both strings and other values, or dates that do not begin with the year")
+             "a column has both strings and other values, or dates that are bare digits or do not begin with the year")
+
+
+def check_epoch_times(translator: Translator, files: Files, times: list[str]) -> None:
+    """Among dates that are strings, pandas 2 takes every number for nanoseconds."""
+    for key in (key_pattern([label]) for label in times if IS_PANDAS_2):
+        lines = files.lines()
+        kinds = lines.str.contains(key + '"[^"]').to_frame("is_string").assign(is_number=lines.str.contains(key + r"[-\d]"))
+        need(not translator.occurs(~summaries(kinds, (0, kinds.npartitions), has_false_column, "bool")),
+             "a column of dates has both strings and numbers")
 
 
 def check_surrogates(translator: Translator, files: Files, columns: list[Any]) -> None:
@@ -122,6 +134,7 @@ def read_json(translator: Translator, node: Any) -> Native:
 
     check_cells(translator, lazy := selected(lazy, meta))
     check_quotes(translator, files, inexact, strings, times)
+    check_epoch_times(translator, files, times)
     check_surrogates(translator, files, [lazy[label] for label in strings])
     lazy = lazy._assigned({label: inexact_floats(translator, lazy[label]) for label in inexact})
     if floats:  # in one summary, since each costs a Python call for each block
