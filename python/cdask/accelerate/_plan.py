@@ -15,6 +15,7 @@ from dask.utils import M, key_split
 from .._dask_tasks._dask_api import FinalizeCompute, convert_legacy_graph
 from .._on_dask._dask_joint_plan import culled
 from . import _rules
+from ._cluster_keys import renamed
 from ._declined import Declined, reason_of
 from ._dtypes import Levels
 from ._fusion import fused
@@ -188,7 +189,9 @@ class Plan:
         blockwise = {node._name for node in inputs_first(roots) if isinstance(node, Blockwise)}
         tasks = fused(tasks, {*blockwise, *natives, *self.handover.names.values()},
                       [key for root in roots for key in root.__dask_keys__()])
-        return [self.collection(tasks, root, root.divisions, root.__dask_keys__()) for root in roots]
+        tasks, keys = (tasks, {}) if self.place.client is None else renamed(tasks, {*blockwise, *natives})
+        return [self.collection(tasks, root, root.divisions, [keys.get(key, key) for key in root.__dask_keys__()])
+                for root in roots]
 
     def settle(self, translate: Callable[[], Translator], choose: Callable[[Translator], Leaves],
                hand_over: Callable[[Leaves], None]) -> Leaves:

@@ -168,3 +168,15 @@ class TestOnCluster:
             client._send_to_scheduler(message)
         assert entries[-1].is_whole, entries[-1].reasons
         assert_same(future.result(), df.groupby("k").id.min().compute())
+
+    def test_persisted_rows_share_no_key_with_the_tasks_of_dask(self, client, tmp_path):
+        frames = built("df, df[['k', 'id']], df[['k', 'id']].map_partitions(abs).cumsum()", write_sources(tmp_path))
+        with accelerated() as entries:
+            kept, again = ([one.persist() for one in frames] for _ in range(2))
+        distributed.wait(kept)
+        assert all(entry.native for entry in entries)
+        assert {one.key for one in distributed.futures_of(kept)} == {one.key for one in distributed.futures_of(again)}
+        ours = client.run_on_scheduler(lambda dask_scheduler: list(dask_scheduler.tasks))
+        for lazy, persisted in zip(frames, kept, strict=True):
+            assert lazy.optimize(fuse=False).dask.keys().isdisjoint(ours)
+            assert_same(persisted.compute(), lazy.compute())
