@@ -18,7 +18,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import CancelledError
-from types import FrameType, FunctionType
+from types import FrameType, FunctionType, TracebackType
 from typing import Any
 
 from .. import _abi
@@ -105,6 +105,16 @@ def _deliver_pending() -> None:
     """The interpreter raises a pending exception as a function begins."""
 
 
+def _whole_traceback(problem: BaseException) -> TracebackType | None:
+    """Python 3.10 raises a new CancelledError for each cancelled task of asyncio. Its context has the coroutine's frames."""
+    inner, last = problem.__context__, problem.__traceback__
+    if sys.version_info < (3, 11) and last and inner and type(inner) is type(problem) is not Interrupted:
+        while last.tb_next:
+            last = last.tb_next
+        last.tb_next = _whole_traceback(inner)
+    return problem.__traceback__
+
+
 def _fail_if_stopped(task: Any, problem: BaseException) -> None:
     error = _abi.dk_error()
     if not (status := _abi.dk_task_stop_status(task, ctypes.byref(error))):
@@ -113,7 +123,7 @@ def _fail_if_stopped(task: Any, problem: BaseException) -> None:
     if not isinstance(problem, (Interrupted, getattr(sys.modules.get("asyncio"), "CancelledError", Interrupted))):
         raise kind(reason) from problem
     place = f". It was at:\n{problem.place}" if isinstance(problem, Interrupted) and problem.place else ""
-    raise kind(reason + place).with_traceback(problem.__traceback__) from None
+    raise kind(reason + place).with_traceback(_whole_traceback(problem)) from None
 
 
 # The interrupter
