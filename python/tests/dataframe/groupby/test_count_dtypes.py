@@ -4,7 +4,7 @@ import pytest
 
 import cdask.dataframe as dd
 
-COLUMNS = {"string": pd.array(["a", None, "b", "a", None], "string[pyarrow]"),
+COLUMNS = {"string": pd.array(["a", None, "b", "a", None], "string"),  # whose storage the engine does not keep
            "categories": pd.Series(["a", None, "b", "a", None], dtype="string[pyarrow]").astype("category").array,
            "Int64": pd.array([1, None, 2, 1, None], "Int64"),
            "boolean": pd.array([True, None, False, True, None], "boolean")}

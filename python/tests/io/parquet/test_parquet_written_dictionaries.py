@@ -4,6 +4,7 @@ import pandas as pd
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
+from versions import needs_pyarrow
 
 import cdask.dataframe as dd
 
@@ -47,6 +48,7 @@ ORDERS = {"random": lambda ids: ids % 900, "sorted": lambda ids: np.sort(ids % 9
           "runs": lambda ids: np.repeat(ids % 300, ids % 29)[:NROWS], "rare": lambda ids: 2 * (ids % 50 == 0)}
 
 
+@needs_pyarrow(22, reason="writes each of these columns as one page, which takes fewer headers")
 @pytest.mark.parametrize("order", ORDERS)
 def test_repeated_values_take_no_more_bytes_than_in_pyarrow(tmp_path, order):
     ids = ORDERS[order](np.random.default_rng(2).integers(10**5, size=NROWS))
