@@ -215,6 +215,6 @@ class Plan:
 
     def collection(self, tasks: dict[Any, Any], root: Any, divisions: Any, keys: list[Any]) -> Any:
         """On a cluster its name is repeatable, so that a second persist() finds the results of the first."""
-        token = uuid.uuid4().hex if self.place.client is None else dask.base.tokenize(root._name, self.place.client.id)
+        token = uuid.uuid4().hex if self.place.client is None else dask.base.tokenize(keys, self.place.client.id)
         name = f"{key_split(root._name)}-{token}"
         return new_collection(from_tasks(culled(tasks, keys), root._meta, divisions, keys, name))

@@ -3,6 +3,7 @@ import gc
 
 import pytest
 
+dask = pytest.importorskip("dask")
 dd = pytest.importorskip("dask.dataframe")
 distributed = pytest.importorskip("distributed")
 
@@ -180,3 +181,11 @@ class TestOnCluster:
         for lazy, persisted in zip(frames, kept, strict=True):
             assert lazy.optimize(fuse=False).dask.keys().isdisjoint(ours)
             assert_same(persisted.compute(), lazy.compute())
+
+    def test_a_frame_that_is_fused_in_two_ways_has_two_keys(self, client, folder):
+        first = built("df[['k', 'id']].map_partitions(abs)", folder)
+        second = first.map_partitions(abs)
+        with accelerated():
+            [alone], [together, _] = dask.persist(second), dask.persist(second, first.cumsum())
+        assert {one.key for one in distributed.futures_of(alone)}.isdisjoint(one.key for one in distributed.futures_of(together))
+        assert_same(together.compute(), alone.compute())
