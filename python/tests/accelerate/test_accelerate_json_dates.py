@@ -28,4 +28,4 @@ def test_iso_dates_stay_native(tmp_path):
 
 
 def test_epoch_times_stay_native(tmp_path):
-    assert compared(reader(tmp_path, [1703794764000, None])).route == "native"
+    assert compared(reader(tmp_path, [1703794764000000001, 1703794765000000001])).route == "native"

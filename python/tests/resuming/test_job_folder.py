@@ -225,7 +225,8 @@ def test_mended_functions_go_by_their_names(state):
 TAKING_TURNS = f"""
     import os, subprocess, sys
     HOLDER = '''if True:
-        import os, sys, cdask
+        import os, sys, warnings, cdask
+        warnings.filterwarnings("ignore", "This process .* is multi-threaded")  # a thread renews the lease
         with cdask.resumable(sys.argv[1]):
             cdask._resume._job.current().put({KIND}, bytes(16), b"kept")
             if os.fork() == 0:
