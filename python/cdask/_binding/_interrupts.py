@@ -93,10 +93,10 @@ def cancelling(cancel: ctypes.c_int, function: Callable[[], Any], caller: int = 
 
 def _leave() -> bool:
     """Whether the calling frame was interrupted. An exception that was set until now is raised here at the latest, and none is
-    set afterwards."""
-    with _lock:
-        was_interrupted = sys._getframe(1) in _interrupted
-        _interrupted.discard(sys._getframe(1))
+    set afterwards. Only iterators of C run while it has the lock: without a GIL, `with` could raise before it guards that."""
+    list(map(operator.methodcaller("__call__"), (_lock.acquire, _lock.release)))
+    was_interrupted = sys._getframe(1) in _interrupted
+    _interrupted.discard(sys._getframe(1))
     _deliver_pending()
     return was_interrupted
 
