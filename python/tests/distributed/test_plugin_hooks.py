@@ -334,7 +334,8 @@ def test_synchronous_hooks_may_run_a_loop():
 
 
 def test_a_failed_setup_on_a_later_worker_warns():
-    with Client(**{**ONE, "n_workers": 0}) as client, pytest.warns(UserWarning, match="without the plugin .*by zero") as seen:
+    # Without a GIL, pytest.warns() hears only the threads that start inside it.
+    with pytest.warns(UserWarning, match="without the plugin .*by zero") as seen, Client(**{**ONE, "n_workers": 0}) as client:
         client.register_worker_callbacks(lambda: 1 / 0)
         client.cluster.scale(1)
         until(lambda: any("without the plugin" in str(one.message) for one in seen))
