@@ -139,6 +139,7 @@ def test_a_retry_begins_after_the_old_attempt_has_ended(client, tmp_path):
     assert future.result(TIMEOUT) == "alone"
 
 
+@pytest.mark.skipif("t" in sys.abiflags, reason="without a GIL, Python does not tell which of two overdue tasks blocks the other")
 def test_a_neighbour_whose_time_runs_out_while_the_gil_is_held_runs_again(client, tmp_path):
     def neighbour():
         note(tmp_path / "neighbour")

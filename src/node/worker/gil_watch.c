@@ -32,15 +32,12 @@ struct gil_watch {
 
 /* ---- whether the GIL can be had ---- */
 
-static void do_nothing(void *self)
-{
-    (void)self;
-}
-
+/* host_thread_run() would not enter a free-threaded interpreter. There the probe is stuck when a
+ * task keeps the interpreter from stopping all threads. */
 static void *probe_gil(void *self)
 {
     struct gil_watch *watch = self;
-    host_thread_run(watch->node->options.context, do_nothing, NULL);
+    host_thread_end(watch->node->options.context);
     watch->has_probed = true;
     return NULL;
 }
@@ -72,15 +69,22 @@ static struct attempt *attempt_of(struct job *job)
     return LIST_ENTRY(job, struct attempt, job);
 }
 
-/* A loop that waits for the GIL has not interrupted the run at its time limit. */
-static void note_stop(void *self, struct job *job)
+/* When the run is or was to stop; 0: never. A loop that waits for the GIL has not interrupted it at
+ * its time limit. */
+static uint64_t stop_time(const struct attempt *attempt)
 {
-    struct look *look = self;
-    const struct attempt *attempt = attempt_of(job);
     uint64_t begun_ns = attempt->begun_ns, stopped_ns = attempt->interrupted_ns;
     if (begun_ns && attempt->limit_ns &&
         (!stopped_ns || begun_ns + (uint64_t)attempt->limit_ns < stopped_ns))
         stopped_ns = begun_ns + (uint64_t)attempt->limit_ns;
+    return stopped_ns;
+}
+
+static void note_stop(void *self, struct job *job)
+{
+    struct look *look = self;
+    const struct attempt *attempt = attempt_of(job);
+    uint64_t stopped_ns = stop_time(attempt);
     if (stopped_ns && stopped_ns < look->stopped_ns && !attempt->is_commit &&
         !attempt->is_abandoned)
         look->stopped_ns = stopped_ns;
@@ -94,6 +98,15 @@ static void park_holder(void *self, struct job *job)
         return;
     look->has_parked = parking_park(job->thread, &look->watch->gil);
     attempt->is_parked = look->has_parked;
+}
+
+/* In a free-threaded interpreter, the threads that wait for the holder look like holders too. The
+ * run that does not stop is the likely one. */
+static void park_stopped_holder(void *self, struct job *job)
+{
+    uint64_t stopped_ns = stop_time(attempt_of(job));
+    if (stopped_ns && stopped_ns <= uv_hrtime())
+        park_holder(self, job);
 }
 
 static void look_at_runs(struct gil_watch *watch)
@@ -110,6 +123,7 @@ static void look_at_runs(struct gil_watch *watch)
     if (!is_gil_stuck(watch, is_stopping || end_ns) || !(is_overdue || end_ns) ||
         worker_has_actors(node))
         return;
+    executor_visit(node->executor, park_stopped_holder, &look);
     executor_visit(node->executor, park_holder, &look);
     watch->probed_ns = uv_hrtime();
 }
