@@ -240,15 +240,17 @@ def blocks_until_written(fifo):
 @pytest.mark.parametrize("obstacle", ["nanny", "actors"])
 def test_a_worker_that_cannot_be_renewed_warns_and_goes_on(tmp_path, obstacle):
     os.mkfifo(fifo := tmp_path / "fifo")
-    with Client(threads_per_worker=1, processes=obstacle == "actors", **ONE) as client:
+    # Without a GIL, catch_warnings() hears only the threads that start inside it.
+    with (warnings.catch_warnings(record=True) as caught,
+          Client(threads_per_worker=1, processes=obstacle == "actors", **ONE) as client):
+        warnings.simplefilter("always", UserWarning)
         actor = client.submit(list, actor=True).result(TIMEOUT) if obstacle == "actors" else None
         before = pid_of(client)
-        with warnings.catch_warnings(record=True) as caught:
-            warnings.simplefilter("always")
-            with pytest.raises(TimeoutError, match="in blocks_until_written"):
-                limited(client, blocks_until_written, fifo, retries=1).result(TIMEOUT)
-            until(lambda: pid_of(client) == before and caught)
-        assert re.search(rf"blocks_until_written.*still runs.*{obstacle}", str(caught[0].message))
+        with pytest.raises(TimeoutError, match="in blocks_until_written"):
+            limited(client, blocks_until_written, fifo, retries=1).result(TIMEOUT)
+        until(lambda: pid_of(client) == before and any(one.category is UserWarning for one in caught))
+        told = next(one.message for one in caught if one.category is UserWarning)
+        assert re.search(rf"blocks_until_written.*still runs.*{obstacle}", str(told))
         assert actor is None or actor.copy().result() == []
         os.close(os.open(fifo, os.O_WRONLY))
 
