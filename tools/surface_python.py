@@ -31,7 +31,7 @@ PROTOCOLS = re.compile(r"__(r?(add|sub|mul|truediv|floordiv|mod|divmod|pow|matmu
                        r"|le|gt|ge|(get|set|del)item|len|a?iter|a?next|contains|call|a?enter|a?exit|await|int|float|array"
                        r"|arrow_c_stream)__")
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
-UNKNOWN = "(...)"  # describes a method that __getattr__ makes
+UNKNOWN = "(...)"  # describes a method that __getattr__ makes, or a function of Dask's
 ASSIGNED = " = ..."  # describes a property with a setter
 
 
@@ -85,6 +85,8 @@ def described(thing: Any, is_method: bool = False) -> set[str]:
         return {"" if signature.startswith("(frame") else signature}  # only the package has a dk_frame to pass
     if not inspect.isfunction(inspect.unwrap(thing) if inspect.isroutine(thing) else thing):
         return {""}
+    if getattr(thing, "__globals__", {}).get("__name__", "").startswith("dask."):  # its parameters are the installed Dask's
+        return {UNKNOWN}
     return {signature_of(thing, is_method), *map(text_of, getattr(thing, "earlier_signatures", ()))}
 
 

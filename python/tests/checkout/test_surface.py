@@ -172,6 +172,13 @@ def test_python(edits, expected):
     check(surface_entries.breaks(recorded, python_entries(*edits), surface_python.broken), expected)
 
 
+def test_only_the_name_of_a_function_of_dask_is_ours():
+    before = python_entries("class Frame:", "__all__ = ['tril']\ndef tril(*args, **kwargs): ...\nclass Frame:")
+    adopted = python_entries("class Frame:", "__all__ = ['tril']\nfrom dask.array import tril\nclass Frame:")
+    assert not surface_entries.breaks(before, adopted, surface_python.broken)
+    assert surface_entries.breaks(adopted, python_entries(), surface_python.broken) == ["cdask.toy: tril is gone"]
+
+
 def test_the_calls_of_e2558cf_are_recorded(monkeypatch):
     import cdask.dataframe as dd
     monkeypatch.setattr(dd.Series, "rename", inspect.unwrap(dd.Series.rename))
