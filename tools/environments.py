@@ -20,7 +20,7 @@ PIP: list[str | Path] = [PYTHON, "-m", "pip", "--disable-pip-version-check"]
 
 
 class Environment(NamedTuple):
-    conda: str  # packages of conda-forge; empty: the interpreter is the system's
+    conda: str  # packages of conda-forge, with the interpreter
     pypi: str
 
 
@@ -33,7 +33,7 @@ ENVIRONMENTS = {
         "pandas==2.2.0 numpy==1.26.0 pyarrow==16.0.0 dask[array,distributed]==2025.4.0 "
         "polars==2.0.0 duckdb==1.5.6 narwhals==2.28.0 matplotlib tables lz4 zstandard botocore psycopg[binary] PyMySQL"),
     "pandas-2.3": Environment(
-        "",
+        "python=3.11",
         "pandas==2.3.3 numpy==2.2.6 pyarrow==20.0.0 dask[array,distributed]==2025.10.0 "
         "polars==2.2.0 duckdb==2.0.1 matplotlib==3.10.9 tables lz4 zstandard botocore"),
     "conda": Environment(
@@ -75,8 +75,6 @@ def wheel() -> Path:
 
 def interpreter_of(environment: Environment) -> Path:
     """conda-forge's packages are installed once for all checkouts."""
-    if not environment.conda:
-        return PYTHON.resolve()
     prefix = REMEMBERED / "conda" / hashlib.sha256(environment.conda.encode()).hexdigest()[:16]
     prefix.parent.mkdir(parents=True, exist_ok=True)
     with open(prefix.with_suffix(".lock"), "w") as lock:
@@ -93,8 +91,7 @@ def python_of(name: str) -> Path:
     with _installing:
         environment, folder = ENVIRONMENTS[name], Path(_folder().name) / name
         if not (folder / "bin/cdask").exists():
-            run(interpreter_of(environment), "-m", "venv", "--without-pip",
-                *(["--system-site-packages"] if environment.conda else []), folder)
+            run(interpreter_of(environment), "-m", "venv", "--without-pip", "--system-site-packages", folder)
             run(*PIP, "--python", folder / "bin/python", "install", "-q", "--no-compile", "--only-binary", ":all:", wheel(),
                 *TEST_TOOLS.split(), *environment.pypi.split())
         return folder / "bin/python"

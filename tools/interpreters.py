@@ -20,6 +20,7 @@ import sys
 import tempfile
 import threading
 import types
+import warnings
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -230,7 +231,9 @@ class Parent:
                 os.close(fd)
             return None
         signal.pthread_sigmask(signal.SIG_BLOCK, OWN_SIGNALS)  # the new process may be sent one before it has let go of these
-        pid = os.fork()
+        with warnings.catch_warnings():  # the only other threads are of allocators and BLAS, which prepare for a fork
+            warnings.filterwarnings("ignore", "This process .* is multi-threaded", DeprecationWarning)
+            pid = os.fork()
         if not pid:
             self.selector.close()
             signal.set_wakeup_fd(-1)

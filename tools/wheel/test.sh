@@ -10,11 +10,11 @@ wheel=$(ls dist/cdask-*"$platform".whl)
 make_chroot() {
     local glibc=$tools/x86_64-conda-linux-gnu/sysroot
     rm -rf "$chroot" && mkdir -p "$chroot"/{dev,etc,lib64,proc,tmp,wheels}
-    conda_create "$chroot/opt/python" --relocate-prefix /opt/python python=3.11 pip
+    conda_create "$chroot/opt/python" --relocate-prefix /opt/python python=3.15 pip
     cp -L "$glibc"/lib64/{ld-linux-x86-64,libc,libdl,libm,libnss_files,libpthread,librt,libutil}.so.[0-9] \
         "$libraries"/lib/{libstdc++.so.6,libgcc_s.so.1,libz.so.1} "$chroot/lib64"
     echo "127.0.0.1 localhost" >"$chroot/etc/hosts"
-    "$work/venv/bin/pip" download -q --disable-pip-version-check --only-binary :all: --python-version 3.11 \
+    "$work/venv/bin/pip" download -q --disable-pip-version-check --only-binary :all: --python-version 3.15 \
         --platform $platform --platform=manylinux_2_2{4,7}_x86_64 --platform manylinux2014_x86_64 -d "$chroot/wheels" "$wheel" pytest
 }
 

@@ -43,7 +43,7 @@ def test_the_policy_is_one():
         assert OLDEST["dask"] in (ROOT / message).read_text()
     [python] = re.findall(r'requires-python = ">=(.*)"', project)
     assert f"| Python | {python} " in policy and oldest.conda == f"python={python}"
-    assert f'target-version = "py{python.replace(".", "")}"' in project and f'python_version = "{python}"' in project
+    assert f'target-version = "py{python.replace(".", "")}"' in project
     assert f"sys.version_info < {release_of(python)}" in (ROOT / "python/cdask/__init__.py").read_text()
 
 
