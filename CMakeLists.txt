@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(cdask VERSION 0.2 LANGUAGES C DESCRIPTION "Dask, natively: lazy dataframes and task graphs in C")
 
 set(CDASK_SANITIZE "" CACHE STRING "Sanitizers to build with, as in -fsanitize=")

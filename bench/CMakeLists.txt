@@ -31,7 +31,7 @@ if(CMAKE_CXX_COMPILER)
 endif()
 if(TBB_FOUND)
     cdask_bench(peers/tbb_tasks.cpp TBB::tbb)
-    target_compile_features(bench_tbb_tasks PRIVATE cxx_std_17)
+    target_compile_features(bench_tbb_tasks PRIVATE cxx_std_23)
     # In place of CdaskFlags.cmake's, some of which are for C alone.
     set_target_properties(bench_tbb_tasks PROPERTIES COMPILE_OPTIONS "-Wall;-Wextra")
 endif()

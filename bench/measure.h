@@ -31,7 +31,7 @@ struct measure_time {
 
 static inline struct measure_time measure_since(struct measure_time start)
 {
-    struct rusage usage; /* C++ warns of {0}, and C11 has no {} */
+    struct rusage usage = {};
     long page_faults = getrusage(RUSAGE_SELF, &usage) ? 0 : usage.ru_minflt;
 
     return (struct measure_time){measure_now() - start.seconds,

@@ -1,6 +1,12 @@
 # How every file is compiled.
 
-set(CMAKE_C_STANDARD 11)
+if((CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16) OR
+   (CMAKE_C_COMPILER_ID STREQUAL "Clang" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22))
+    message(FATAL_ERROR "cdask needs GCC 16 or Clang 22, but ${CMAKE_C_COMPILER} has version ${CMAKE_C_COMPILER_VERSION}. "
+                        "Name a newer compiler in CC, or let `make demo` install one.")
+endif()
+
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
@@ -26,6 +32,9 @@ add_compile_options(
     -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wcast-qual -Wwrite-strings -Wundef
     -fno-omit-frame-pointer # the profiler and perf walk our frames
     -ffp-contract=off)      # one sum on every machine, whether it can multiply-add or not
+
+# Values are zeroed with {0}, and then hashed, compared and read by any member. By itself GCC zeroes only a union's first member.
+add_compile_options($<$<C_COMPILER_ID:GNU>:-fzero-init-padding-bits=all>)
 
 # The decoders take the sign of a byte from `char`, which has none on aarch64.
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")

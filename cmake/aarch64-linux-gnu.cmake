@@ -1,7 +1,9 @@
-# The toolchain of `make aarch64`: Debian's cross compiler, the libraries that tools/aarch64.sh unpacks, and qemu-user.
+# The toolchain of `make aarch64`: Clang with Debian's cross linker, the libraries that tools/aarch64.sh unpacks, and qemu-user.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
+set(CMAKE_C_COMPILER clang-22)
+set(CMAKE_C_COMPILER_TARGET aarch64-linux-gnu)
+set(CMAKE_C_COMPILER_EXTERNAL_TOOLCHAIN /usr) # where Debian's cross GCC has its start files
 get_filename_component(CMAKE_SYSROOT ${CMAKE_CURRENT_LIST_DIR}/../build/aarch64-sysroot ABSOLUTE)
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L ${CMAKE_SYSROOT})
 

@@ -14,7 +14,7 @@ check)      groups="build|tools|python|check" ;;
 check-all)  groups="build|tools|python|check|fuzz|servers|tidy" ;;
 tidy)       groups="build|tools|tidy" ;;
 servers)    groups="build|tools|python|check|servers" ;;
-coverage)   groups="build|tools|python|check|servers" oldest_python=12 ;; # for sys.monitoring
+coverage)   groups="build|tools|python|check|servers" ;;
 bench)      groups="build|tools|python|check|servers|bench" ;;
 fuzz)       groups="build|tools|fuzz" ;;
 docs)       groups="build|tools|python" ;;
@@ -68,10 +68,11 @@ apt_install() {
 
 install_packages() {
     local lines names probe package
-    [ -z "${CC:-}" ] || has compiler || fail "CC=$CC is no working GCC 11 or newer, or Clang. This lets cdask choose one:" "unset CC"
+    [ -z "${CC:-}" ] || has compiler || fail "CC=$CC is no working GCC 16 or Clang 22, or a newer one. This lets cdask choose one:" "unset CC"
     lines=$(missing)
     names=$(debian_names <<<"$lines" | grep -Fxvf <(cat build/not-in-apt 2>/dev/null) | xargs) || true
     if [ -n "$names" ] && may_use_apt && logged "$names" apt_install $names; then
+        choose_compiler
         lines=$(missing)
     fi
     [ -n "$lines" ] || return 0

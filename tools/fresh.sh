@@ -34,6 +34,8 @@ inside() {
 create_system() {
     rm -rf --one-file-system "$system"
     unshare --mount debootstrap --variant=minbase --include=ca-certificates,git,make $release "$system"
+    # As Debian's installer and images have it. Debian 12 gets Clang 22 from there.
+    echo "deb http://deb.debian.org/debian-security $release-security main" >>"$system/etc/apt/sources.list"
     # The host's way to the package registries.
     for path in /etc/{hosts,pip.conf,apt/apt.conf.d} /usr/local/share/ca-certificates; do
         [ ! -e $path ] || cp -rL --parents $path "$system"
@@ -54,7 +56,7 @@ pip_install() {
     rm -rf --one-file-system "$system" && cp -a "$bare" "$system"
     inside "apt-get update; $(sed -n '/sudo apt-get install/,/[^\\]$/{s/sudo //;p;}' README.md) ccache -y --no-install-recommends"
     for source in . git+file://$home/cdask; do
-        inside "cd cdask; python3 -m venv --clear venv; . venv/bin/activate
+        inside "cd cdask; python3 -m venv --clear venv; . venv/bin/activate; $(grep -o 'export CC=[^ ]*' README.md)
             CMAKE_C_COMPILER_LAUNCHER=ccache CCACHE_BASEDIR=/ CCACHE_DEPEND=1 pip install --no-compile $source
             cdask demo-data --freq 60s; sed -n '/^import cdask/,/^print/p' README.md | python"
     done

@@ -17,7 +17,7 @@ from pathlib import Path
 from jobs import jobs
 from layers import REMEMBERED, ROOT, includes
 
-PROGRAM = "clang-tidy-14"  # as in tools/bootstrap/packages.txt
+PROGRAM = "clang-tidy-22"  # as in tools/bootstrap/packages.txt
 CACHE = REMEMBERED / "tidy"
 COMMANDS = ROOT / "build" / "dev" / "compile_commands.json"
 LOT = 10  # files for one process

@@ -2,8 +2,8 @@
 
 # conda-forge's compiler does not see the system's libraries, and two builds of one library do not mix in a process. So the
 # compiler, all libraries and the Python that loads them come together.
-TOOLCHAIN="gcc gxx binutils conda-gcc-specs pkg-config python=3.12 bzip2 cairo cmocka jemalloc libbrotlidec libcurl liblzma-devel
-           libmicrohttpd libunwind libuv lz4-c msgpack-c openssl pcre2 snappy xxhash yaml zlib zstd"
+TOOLCHAIN="gcc=16 gxx=16 binutils conda-gcc-specs pkg-config python=$(<"$checkout/.python-version") bzip2 cairo cmocka jemalloc
+           libbrotlidec libcurl liblzma-devel libmicrohttpd libunwind libuv lz4-c msgpack-c openssl pcre2 snappy xxhash yaml zlib zstd"
 
 # Machines without conda get its client as a Python library.
 install_rattler() {

@@ -17,6 +17,14 @@ is_installed() {
     [[ -e $1/installed && $(<"$1/installed") == "$1" ]]
 }
 
+# Debian 12 and 13 have no GCC 16, but they have Clang 22.
+choose_compiler() {
+    local version
+    [ -z "${CC:-}" ] && type -P clang-22 >/dev/null || return 0
+    version=$(cc -dumpversion 2>/dev/null) || version=0
+    ((${version%%.*} >= 16)) || export CC=clang-22
+}
+
 use_conda_packages() {
     if is_installed "$toolchain"; then
         prepend PATH "$toolchain/bin"
@@ -32,3 +40,4 @@ use_conda_packages() {
     fi
 }
 use_conda_packages
+choose_compiler

@@ -1,6 +1,6 @@
 # Sourced: finds out whether something works here, whoever installed it.
 
-oldest_python=11 # the minor version
+python_version=$(<"$checkout/.python-version") # the newest for which all of tests/requirements.txt has wheels
 
 # has KIND[:NAME]
 has() {
@@ -11,7 +11,7 @@ has_program() { type -P "$1"; }
 has_file()    { [ -e "$1" ]; }
 has_zone()    { [ -e "${TZDIR:-/usr/share/zoneinfo}/$1" ]; }
 has_header()  { ${CC:-cc} ${CPPFLAGS:-} ${CFLAGS:-} -E -xc - <<<"#include <$1>"; }
-has_fuzzer()  { clang -fsanitize=fuzzer,address -xc - -o /dev/null <<<'int LLVMFuzzerTestOneInput(void) { return 0; }'; }
+has_fuzzer()  { clang-22 -fsanitize=fuzzer,address -xc - -o /dev/null <<<'int LLVMFuzzerTestOneInput(void) { return 0; }'; }
 has_cmake()   { printf '%s\n' "$1" "$(cmake --version | sed -n 's/^cmake version //p')" | sort -CV; }
 
 # The folders of tools/servers.py.
@@ -21,7 +21,7 @@ has_server() {
 
 has_compiler() {
     ${CC:-cc} -xc - -o /dev/null <<<'#include <stdio.h>
-        #if !defined __clang__ && __GNUC__ < 11
+        #if defined __clang__ ? __clang_major__ < 22 : __GNUC__ < 16
         #error too old
         #endif
         int main(void) { return 0; }'
@@ -42,13 +42,16 @@ has_shared() {
     [ -e "$toolchain/lib/$1" ] || [[ $(${CC:-cc} -print-file-name="$1") == /* ]]
 }
 
-# Prints an interpreter for which all of tests/requirements.txt has wheels. The toolchain's libraries need its own. The
-# system's comes before that of PATH, since version managers often compile theirs without a profile, a tenth slower.
+# What can install conda-forge's packages: see conda.sh.
+has_conda() { type -P micromamba || type -P mamba || type -P conda || python3 -c 'import ensurepip' || python3 -m pip --version; }
+
+# Prints an interpreter of that version. The toolchain's libraries need its own. The system's comes before that of PATH, since
+# version managers often compile theirs without a profile, a tenth slower.
 has_python() {
     local python
-    for python in "$toolchain/bin/python3" /usr/bin/python3 python3 python3.1{3,2,1} "$conda/python/bin/python3"; do
+    for python in "$toolchain/bin/python3" /usr/bin/python3 python3 "python$python_version" "$conda/python/bin/python3"; do
         "$python" -c 'import ctypes, ensurepip, os, sqlite3, ssl, sys, venv
-assert (3, int(sys.argv[1])) <= sys.version_info < (3, 14) and "t" not in sys.abiflags
-print(os.path.realpath(sys.executable))' "$oldest_python" 2>/dev/null && return
+assert "%d.%d" % sys.version_info[:2] == sys.argv[1] and "t" not in sys.abiflags
+print(os.path.realpath(sys.executable))' "$python_version" 2>/dev/null && return
     done
 }

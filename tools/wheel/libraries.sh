@@ -9,7 +9,7 @@ set -euo pipefail
 conda_packages="bzip2 liblzma-devel libunwind libuv lz4-c msgpack-c openssl=3.5 pcre2 snappy xxhash yaml zlib zstd"
 
 install_compiler() {
-    conda_create "$tools" gcc_impl_linux-64=12 sysroot_linux-64=2.28 patchelf
+    conda_create "$tools" gcc_impl_linux-64=16 sysroot_linux-64=2.28 patchelf
     python3 -m venv "$work/venv"
     "$work/venv/bin/pip" install -q --disable-pip-version-check --no-compile -r tools/wheel/requirements.txt
 }

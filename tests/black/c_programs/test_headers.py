@@ -9,7 +9,7 @@ from command_line import CDASK, ROOT
 from public_headers import HEADERS, STRICT
 
 CPP_PROGRAM = ROOT / "tests/install/consumer.cpp"
-COMPILERS = ["g++", "clang++"]
+COMPILERS = ["g++", "clang++-22"]
 
 
 def compile_program(compiler: str, *words: object) -> None:
@@ -22,7 +22,7 @@ def compile_program(compiler: str, *words: object) -> None:
 
 
 @pytest.mark.parametrize("compiler, standard", [
-    ("gcc", "c11"), ("clang", "c11"), ("g++", "c++11"), ("clang++", "c++11"), ("g++", "c++20")])
+    ("gcc", "c11"), ("clang-22", "c11"), ("g++", "c++11"), ("clang++-22", "c++11"), ("gcc", "c23"), ("g++", "c++23")])
 def test_each_header_stands_alone(tmp_path: pathlib.Path, compiler: str, standard: str) -> None:
     """A program may include any header first, and only that one."""
     for header in HEADERS:
@@ -32,7 +32,7 @@ def test_each_header_stands_alone(tmp_path: pathlib.Path, compiler: str, standar
 
 
 @pytest.mark.parametrize("compiler", COMPILERS)
-@pytest.mark.parametrize("standard", ["c++11", "c++20"])
+@pytest.mark.parametrize("standard", ["c++11", "c++23"])
 def test_cpp_program(tmp_path: pathlib.Path, compiler: str, standard: str) -> None:
     """A program that uses all macros compiles without warnings and gives the right answers."""
     library = CDASK.parents[1] / "lib"

@@ -11,7 +11,7 @@ BUILD = CDASK.parents[1]
 
 
 @pytest.mark.parametrize("compiler, language, standard", [
-    ("gcc", "c", "c11"), ("clang", "c", "c11"), ("g++", "c++", "c++11"), ("clang++", "c++", "c++20")])
+    ("gcc", "c", "c11"), ("clang-22", "c", "c11"), ("g++", "c++", "c++11"), ("clang++-22", "c++", "c++20")])
 def test_positional_initialisers(tmp_path, compiler, language, standard):
     """Compilers note each initialiser that leaves out later members; they have no other warning."""
     subprocess.run([compiler, f"-x{language}", f"-std={standard}", *STRICT, "-Wno-missing-field-initializers",

@@ -19,7 +19,8 @@ def write(folder, files):
 def make_check(folder, files):
     """Runs it in a checkout that needs only what `files` say, without apt and without an index of packages."""
     shutil.copytree(ROOT / "tools", folder / "tools")
-    shutil.copy(ROOT / "Makefile", folder)
+    for name in "Makefile", ".python-version":
+        shutil.copy(ROOT / name, folder)
     write(folder, {"cmake/libraries.txt": "", "tools/bootstrap/packages.txt": "check program:sh dash -", **files})
     env = os.environ | {"CDASK_APT": "no", "PIP_NO_INDEX": "1", "PATH": f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"}
     done = subprocess.run(["make", "check"], cwd=folder, env=env, text=True, capture_output=True, timeout=240)

@@ -31,6 +31,13 @@ def test_missing_libraries(tmp_path: pathlib.Path) -> None:
     assert command and set(command[1].split()) == set(BY_PKG_CONFIG.values())
 
 
+def test_an_older_compiler_is_refused_with_the_remedy(tmp_path: pathlib.Path) -> None:
+    """CMake takes the version from the compiler's macros."""
+    older = "-U__GNUC__ -D__GNUC__=15 -U__clang_major__ -D__clang_major__=21"
+    said = configure(tmp_path, CFLAGS=older)
+    assert "cdask needs GCC 16 or Clang 22" in said and "Name a newer compiler in CC" in said
+
+
 def test_readme_lists_what_a_build_needs() -> None:
     """The command that it shows installs all libraries."""
     command = re.search(r"apt-get install (.*?)\n\S", (ROOT / "README.md").read_text(), re.DOTALL)
