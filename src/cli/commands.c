@@ -77,7 +77,7 @@ static int run(dk_context *host, int argc, char **argv)
         print_usage(stderr);
         return 2;
     }
-    const char *name = argv[1];
+    char *name = argv[1];
     if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || strcmp(name, "help") == 0) {
         print_usage(stdout);
         return 0;
@@ -92,14 +92,16 @@ static int run(dk_context *host, int argc, char **argv)
         char program[32], help[] = "--help"; /* as getopt calls it in its messages */
         const char *question = find_question(argc - 2, argv + 2);
         snprintf(program, sizeof(program), "cdask %s", name);
-        argv[1] = program;
         if (question && strcmp(question, "--version") == 0) {
             printf("%s, version %s\n", program, dk_version());
             return 0;
         }
         if (question)
             return commands[i].run(host, 2, (char *[]){program, help, NULL});
-        return commands[i].run(host, argc - 1, argv + 1);
+        argv[1] = program;
+        int exit_status = commands[i].run(host, argc - 1, argv + 1);
+        argv[1] = name;
+        return exit_status;
     }
     fprintf(stderr, "cdask: no command '%s'\n\n", name);
     print_usage(stderr);
