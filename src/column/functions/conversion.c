@@ -224,11 +224,13 @@ static dk_status joined_index_rule(struct function_use *use, dk_error *err)
     return error_set(err, DK_ETYPE, "joined_index needs two columns of strings");
 }
 
-/* Its bytes are NULL for a null. A column of one row stands for any number. */
-static struct word key_at(const struct view *keys, int64_t row)
+/* False for a null. A column of one row stands for any number. */
+static bool key_at(const struct view *keys, int64_t row, struct word *out)
 {
     row = keys->nrows == 1 ? 0 : row;
-    return view_is_null(keys, row) ? (struct word){0} : word_at(keys, row);
+    bool is_null = view_is_null(keys, row);
+    *out = is_null ? (struct word){0} : word_at(keys, row);
+    return !is_null;
 }
 
 static dk_status joined_index_kernel(const struct column_function *function,
@@ -239,12 +241,15 @@ static dk_status joined_index_kernel(const struct column_function *function,
     int64_t nrows = inputs[inputs[0]->nrows == 1]->nrows;
     dk_status status = vec_reset(out, 0);
     for (int64_t i = 0; i < nrows && status == DK_OK; i++) {
-        struct word a = key_at(inputs[0], i), b = key_at(inputs[1], i), key = a.bytes ? a : b;
-        if (a.bytes && b.bytes && (a.nbytes != b.nbytes || memcmp(a.bytes, b.bytes, a.nbytes) != 0))
+        struct word a, b;
+        bool has_a = key_at(inputs[0], i, &a), has_b = key_at(inputs[1], i, &b);
+        struct word key = has_a ? a : b;
+        if (has_a && has_b && (a.nbytes != b.nbytes || memcmp(a.bytes, b.bytes, a.nbytes) != 0))
             return error_set(err, DK_ETYPE,
                              "merge: a level of an outer join cannot have categories of two types: "
                              "call reset_index(), and convert both sides with astype()");
-        status = key.bytes ? vec_append_text(out, key.bytes, key.nbytes) : vec_append_null(out);
+        status =
+            has_a || has_b ? vec_append_text(out, key.bytes, key.nbytes) : vec_append_null(out);
     }
     return status == DK_OK ? DK_OK : error_nomem(err);
 }
