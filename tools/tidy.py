@@ -7,7 +7,6 @@ remembered for the user, in ~/.cache/cdask, so that it holds for every checkout.
 """
 import hashlib
 import json
-import re
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -70,12 +69,9 @@ def examine(lot):
 
 
 def deal_files(files):
-    """Lots for one process each, as to start it takes as long as to look at a small file. The analyzer knows the functions
-    of variable arguments only in the first file of a process, so files that call them are alone."""
-    alone = [file for file in files if any(re.search(rb"\bva_(start|copy)\b", named_bytes(path)) for path in reach(file))]
-    others = [file for file in files if file not in alone]
-    nlots = max(jobs(), len(others) // LOT)
-    return [others[i::nlots] for i in range(min(nlots, len(others)))] + [[file] for file in alone]
+    """Lots for one process each, as to start it takes as long as to look at a small file."""
+    nlots = max(jobs(), len(files) // LOT)
+    return [files[i::nlots] for i in range(min(nlots, len(files)))]
 
 
 def tidy(only=None):
