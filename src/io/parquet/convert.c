@@ -243,6 +243,7 @@ static bool read_block(const struct parquet_element *element, const char *from, 
         }
         return true;
     }
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): byte arrays are converted as words. */
     *type = stored[element->physical];
     memcpy(to, from, (size_t)n * width);
     return true;
@@ -271,12 +272,10 @@ bool parquet_is_copied(const struct parquet_element *element, dk_type type)
     static const dk_type same[] = {[PARQUET_BOOL] = DK_BOOL,     [PARQUET_INT32] = DK_INT32,
                                    [PARQUET_INT64] = DK_INT64,   [PARQUET_INT96] = DK_TYPE_COUNT,
                                    [PARQUET_FLOAT] = DK_FLOAT32, [PARQUET_DOUBLE] = DK_FLOAT64};
-    static const dk_type unsigned_ones[] = {
-        [PARQUET_INT32] = DK_UINT32, [PARQUET_INT64] = DK_UINT64};
     if (type_is_logical(type))
         return parquet_logical_is_copied(element, type);
     if (element->is_unsigned)
-        return type == unsigned_ones[element->physical];
+        return type == (element->physical == PARQUET_INT64 ? DK_UINT64 : DK_UINT32);
     return element->physical < PARQUET_BYTES && element->meaning != MEANS_DECIMAL &&
            element->meaning != MEANS_DATE && element->unit_ns <= 1 &&
            storage_type(type) == same[element->physical];

@@ -211,6 +211,9 @@ static dk_status take_element(struct parquet_footer *footer, struct cursor *in,
         in->overrun = true;
     if (!is_sound(element) || (element->nchildren && element->meaning == MEANS_NOTHING))
         element->meaning = MEANS_OTHER;
+    /* The converted type may have said so, and a logical type that is sound something else. */
+    if (element->physical != PARQUET_INT32 && element->physical != PARQUET_INT64)
+        element->is_unsigned = false;
     return DK_OK;
 }
 
