@@ -133,8 +133,8 @@ static dk_status read_file(const char *path, struct vector *out, dk_error *err)
         status = error_set(err, DK_EIO, "%s is not a file of at most 1 GiB", path);
     else if (vector_reserve(out, (size_t)nbytes) != DK_OK)
         status = error_nomem(err);
-    rewind(file);
-    if (status == DK_OK && fread(out->data, 1, (size_t)nbytes, file) != (size_t)nbytes)
+    else if (fseek(file, 0, SEEK_SET) != 0 ||
+             fread(out->data, 1, (size_t)nbytes, file) != (size_t)nbytes)
         status = error_set(err, DK_EIO, "%s cannot be read", path);
     if (status == DK_OK)
         out->count = (size_t)nbytes;
