@@ -187,6 +187,7 @@ static void show_number(struct shown *shown, const unsigned char **at)
     } else if (tag >= 0xcc && tag <= 0xcf) {
         show_natural(shown, take_number(at, 1 << (tag - 0xcc)));
     } else {
+        /* NOLINTNEXTLINE(clang-analyzer-core.BitwiseShift): keys have 0xd0 to 0xd3 left. */
         int nbytes = 1 << (tag - 0xd0);
         int shift = 64 - 8 * nbytes;
         show(shown, "%" PRId64, (int64_t)(take_number(at, nbytes) << shift) >> shift);

@@ -199,6 +199,7 @@ static dk_status match_entries(struct walk *walk, size_t length, const struct st
 static dk_status match_below(struct walk *walk, size_t length, struct step step, DIR *folder)
 {
     struct stat info;
+    /* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() does not fail. */
     if (fstat(dirfd(folder), &info) < 0)
         return error_errno(walk->err, errno, walk->path);
     for (const struct ancestor *above = step.ancestors; above; above = above->parent) {

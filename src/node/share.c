@@ -1,5 +1,6 @@
 #include "node/share.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -184,6 +185,7 @@ static void unref_segment(void *self)
 
 static dk_status list_frames(const struct notice *notice, struct shared *out, dk_error *err)
 {
+    assert(out->segment);
     size_t nframes = notice->places->count;
     out->frames = memory_alloc(out->memory, nframes * sizeof(*out->frames));
     if (!out->frames)

@@ -110,6 +110,7 @@ static const char *path_in(const struct mount *mount, char *line)
     if (!path)
         return NULL;
     *path++ = '\0';
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): strcspn() stops at the end. */
     path[strcspn(path, "\n")] = '\0';
     names++;
     if (mount->is_second)

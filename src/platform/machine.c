@@ -94,6 +94,7 @@ void machine_boot(char out[MACHINE_BOOT_MAX])
         out[0] = '\0';
     if (file)
         fclose(file);
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): strcspn() stops at the end. */
     out[strcspn(out, "\n")] = '\0';
 }
 

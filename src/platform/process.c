@@ -164,7 +164,8 @@ bool process_arguments(void (*append)(void *self, const char *bytes, size_t nbyt
     FILE *file = fopen("/proc/self/cmdline", "re");
     if (!file)
         return false;
-    for (size_t nbytes; (nbytes = fread(part, 1, sizeof(part), file)) > 0;)
+    for (size_t nbytes;
+         !feof(file) && !ferror(file) && (nbytes = fread(part, 1, sizeof(part), file)) > 0;)
         append(self, part, nbytes);
     fclose(file);
     return true;

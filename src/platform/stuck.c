@@ -21,6 +21,7 @@ static bool read_about(int threads, const char *thread, const char *name, char t
 {
     char path[sizeof(((struct dirent *)NULL)->d_name) + 16];
     snprintf(path, sizeof(path), "%s/%s", thread, name);
+    /* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): `threads` is from dirfd(). */
     int fd = openat(threads, path, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return false;

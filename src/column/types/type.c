@@ -25,6 +25,7 @@ static dk_type_id physical_id(dk_type type)
                                                   [DK_DURATION] = DK_ID_DURATION};
     if (!type_is_valid(type))
         return DK_ID_UNKNOWN;
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): the type is valid. */
     return type_is_number(type) ? DK_ID_NUMBER : ids[type_base(type)];
 }
 

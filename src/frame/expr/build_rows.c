@@ -22,6 +22,7 @@ static dk_frame take_columns(dk_frame frame, const struct rowset *rows, const st
     for (int32_t i = 0; i < expression->ncolumns; i++) {
         struct col wanted = {.kind = COL_TAKE, .type = expression->columns[i]->type, .rows = rows};
         wanted.a = expression->columns[i];
+        /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): a series has one column. */
         columns[i] = date32_intern(frame.dk->expressions, &wanted);
         if (!columns[i])
             return frame_nomem(frame.dk);

@@ -1,5 +1,6 @@
 #include "frame/expr/types.h"
 
+#include <assert.h>
 #include <stddef.h>
 
 #include "column/logical/types.h"
@@ -19,6 +20,7 @@ static struct type_node **slot_of(struct expressions *expressions, dk_type famil
 {
     if (!number || number > expressions->type_slots.count)
         return NULL;
+    assert(expressions->type_slots.data);
     struct type_slot *slot = (struct type_slot *)expressions->type_slots.data + number - 1;
     return type_base(family) == DK_CATEGORY ? &slot->categorical : &slot->lasting;
 }

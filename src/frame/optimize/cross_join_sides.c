@@ -166,6 +166,7 @@ static const struct rowset *join_with_calls(struct dag *dag, struct dag_node *no
     }
     for (int32_t i = 0; i < calls->count; i++) {
         struct mapping mapping = {.dag = dag,
+                                  /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): 0 or 1 */
                                   .rows = join.rows[sides[i]],
                                   .leaf = call_in_side,
                                   .self = node,

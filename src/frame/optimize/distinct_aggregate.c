@@ -107,6 +107,7 @@ static const struct col *count_combinations(struct dag *dag, const struct col *a
     struct col count = *aggregate;
     count.rows = dag_rows(dag, &outer);
     count.number = AGG_COUNT;
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): the counted column is always there. */
     count.a = columns.items[columns.count - 1];
     return dag_col(dag, &count);
 }

@@ -37,6 +37,7 @@ static bool are_alike(const char *a, const char *b)
     for (;; a++, b++) {
         a += strspn(a, "0123456789");
         b += strspn(b, "0123456789");
+        /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): strspn() stops at the end. */
         if (*a != *b || !*a)
             return *a == *b;
     }

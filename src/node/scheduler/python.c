@@ -54,6 +54,7 @@ static bool find_program(const struct python *python, size_t place, char *out, s
         int written = snprintf(out, capacity, "%.*s/python3", (int)length, at);
         if (length && written < (int)capacity && is_program(out) && place-- == 0)
             return true;
+        /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): strcspn() stops at the end. */
         at += length + (at[length] == ':');
     }
     return false;

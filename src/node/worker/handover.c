@@ -326,6 +326,7 @@ static void remove_unlisted(struct worker_node *node, int64_t *listed, size_t co
         char *end;
         int64_t number = strtoll(entry->d_name, &end, 10);
         if (!*end && !bsearch(&number, listed, count, sizeof(*listed), compare_numbers))
+            /* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() does not fail. */
             (void)unlinkat(dirfd(entries), entry->d_name, 0);
     }
     closedir(entries);

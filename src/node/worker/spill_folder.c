@@ -84,6 +84,7 @@ uint32_t spill_folder_count_old(const char *parent, enum file_system kind, time_
     for (struct dirent *entry; (entry = readdir(entries));)
         count += strncmp(entry->d_name, NAME, strlen(NAME)) == 0 &&
                  !spill_folder_lock_is_seen(entry->d_name, kind) &&
+                 /* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() cannot fail */
                  fstatat(dirfd(entries), entry->d_name, &status, AT_SYMLINK_NOFOLLOW) == 0 &&
                  S_ISDIR(status.st_mode) && status.st_mtime < since;
     closedir(entries);
@@ -140,6 +141,7 @@ bool spill_folder_adopt(struct spill_folder *folder, const char *parent, int fd)
     DIR *entries = fstat(fd, &wanted) == 0 ? opendir(parent) : NULL;
     for (struct dirent *entry; entries && !*folder->path && (entry = readdir(entries));)
         if (strncmp(entry->d_name, NAME, strlen(NAME)) == 0 &&
+            /* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() cannot fail */
             fstatat(dirfd(entries), entry->d_name, &found, AT_SYMLINK_NOFOLLOW) == 0 &&
             found.st_dev == wanted.st_dev && found.st_ino == wanted.st_ino)
             snprintf(folder->path, sizeof(folder->path), "%s/%s", parent, entry->d_name);

@@ -53,6 +53,7 @@ static void end(const struct machine *machine)
 {
     char command[64];
     snprintf(command, sizeof(command), "rm -r %s", machine->folder);
+    /* NOLINTNEXTLINE(bugprone-command-processor): the folder is our own. */
     assert_int_equal(system(command), 0);
 }
 

@@ -10,6 +10,7 @@
 #define NDAYS 72
 
 /* fontconfig, which cairo asks for fonts, keeps some patterns for good. */
+/* NOLINTNEXTLINE(misc-use-internal-linkage): the sanitizer finds it by its name. */
 DK_API const char *__lsan_default_suppressions(void);
 const char *__lsan_default_suppressions(void)
 {

@@ -154,6 +154,7 @@ static dk_status merge_all_pairs(struct groups *groups, dk_table *const *partial
     for (int32_t i = 0; i < groups_used_states(groups); i++) {
         struct group_state *state = groups->states[i].state;
         if (state->ops->pairs)
+            /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): a table follows for each one. */
             DK_TRY(merge_pairs(groups, state, *++partial, &merged));
     }
     return DK_OK;

@@ -1,5 +1,7 @@
 #include "column/kernels/hash/lookup_table.h"
 
+#include <assert.h>
+
 #include "column/kernels/elementwise/operand.h"
 #include "column/kernels/hash/text_index.h"
 #include "column/kernels/strings/words.h"
@@ -121,6 +123,7 @@ static dk_status find_rows(const struct lookup_table *table, const struct view *
     for (int64_t start = 0; start < in->nrows; start += BLOCK_ROWS) {
         int64_t n = in->nrows - start < BLOCK_ROWS ? in->nrows - start : BLOCK_ROWS;
         struct view block = view_slice(in, start, n);
+        assert(block.nrows == n);
         if (in->type == DK_TEXT) {
             text_words_read(in, start, n, keys);
         } else if (type == DK_TEXT) {

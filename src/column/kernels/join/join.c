@@ -22,13 +22,14 @@ static int64_t most_nbytes(const struct memory *memory)
 
 static dk_status refuse_rows(int64_t nrows, dk_error *err)
 {
-    return error_set(
+    error_set(
         err, DK_ENOMEM,
         "joining gives %" PRId64
         " rows in one partition, which do not fit into memory: keys are repeated on both sides. "
         "Drop duplicates or aggregate one side first, or join on more keys. If all these rows are "
         "meant, repartition the left side or raise the memory budget",
         nrows);
+    return DK_ENOMEM;
 }
 
 dk_status joined_check_nrows(const struct memory *memory, int64_t nrows, dk_error *err)

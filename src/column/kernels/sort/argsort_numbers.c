@@ -2,6 +2,7 @@
  * much to move as a key and a place. Few keys differ only in bits that had no room. */
 #include "column/kernels/sort/argsort_numbers.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "column/kernels/sort/sort_keys.h"
@@ -124,6 +125,7 @@ static void sort_by_counting(const struct word_packing *packing, const uint64_t 
 bool argsort_numbers(const struct view *view, uint64_t *words, int64_t *rows, int64_t *count)
 {
     struct word_packing packing = choose_packing(view);
+    assert(packing.place_bits >= 0 && packing.place_bits < 64);
     *count = pack_words(&packing, view, words);
     if (packing.range < (uint64_t)*count && packing.range < COUNTED_RANGE_MAX &&
         view->nrows <= INT32_MAX) {

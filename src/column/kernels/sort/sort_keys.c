@@ -246,6 +246,7 @@ static CPU_INLINE void write_dense(const struct view *view, uint64_t flip, uint6
         for (int64_t i = 0; nvalid < own.nrows && i < own.nrows; i++)
             out[i] = missing;
         for (int64_t i = 0; i < nvalid; i++)
+            /* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): so many are set */
             out[keys[i].row] = keys[i].key ^ flip;
         return;
     }

@@ -19,6 +19,7 @@ static inline struct word word_at(const struct view *view, int64_t row)
         view = &view->dictionary->view;
     }
     int64_t start = view->offsets[row];
+    /* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): without data, all offsets are 0. */
     return (struct word){(const char *)view->data + start,
                          (size_t)(view->offsets[row + 1] - start)};
 }

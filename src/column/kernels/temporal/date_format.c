@@ -91,7 +91,8 @@ void date_format_form(const char *format, struct date_form *out)
     *out = (struct date_form){.order = DATE_YEAR_FIRST};
     if (!form.separator || !strchr("-/. ", form.separator))
         return;
-    for (; form.order < DATE_ORDER_COUNT; form.order++) {
+    for (int order = 0; order < DATE_ORDER_COUNT; order++) {
+        form.order = (uint8_t)order;
         bool is_usual = form.order == DATE_DAY_FIRST ||
                         (!form.is_named && !(form.is_short && form.order == DATE_YEAR_FIRST));
         if (is_usual && is_form(format, &form)) {

@@ -58,13 +58,13 @@ static inline struct span spans_cover(const struct span *spans, int64_t nrows)
 /* How many rows are in a window at most, while it moves; at least 1. */
 int64_t spans_most_rows(const struct span *spans, int64_t nrows);
 
-/* The sums of the spans of the float64 `values`, or those sums divided by their counts.
+/* The sums of the spans of the float64 `view`, or those sums divided by their counts.
  * False: these values need more than two doubles for an exact sum, and nothing is said of `out`. */
-bool rolling_sums(const struct view *values, const struct span *spans, int64_t nrows,
+bool rolling_sums(const struct view *view, const struct span *spans, int64_t nrows,
                   int64_t min_periods, bool is_mean, double *out);
 
 /* The same for variances. False: the values differ by too many bits. */
-bool rolling_variances(const struct view *values, const struct span *spans, int64_t nrows,
+bool rolling_variances(const struct view *view, const struct span *spans, int64_t nrows,
                        int64_t min_periods, double *out);
 /* One such variance, to the same bits, of any `count` values with these sums. */
 dk_status rolling_variance(const struct exact_sum *sum, const struct exact_sum *squares,
