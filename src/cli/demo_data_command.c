@@ -84,7 +84,8 @@ static bool read_hours(const char *text, struct demo_session *session)
 
     if (sscanf(text, "%2d:%2d-%2d:%2d%n", &open_hour, &open_minute, &close_hour, &close_minute,
                &length) != 4 ||
-        text[length] != '\0' || open_minute > 59 || close_minute > 59)
+        text[length] != '\0' || open_minute < 0 || open_minute > 59 || close_minute < 0 ||
+        close_minute > 59)
         return false;
     session->open_second = (open_hour * 60 + open_minute) * 60;
     session->close_second = (close_hour * 60 + close_minute) * 60;

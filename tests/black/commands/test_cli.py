@@ -162,7 +162,7 @@ def test_quiet(tmp_path):
 
 @pytest.mark.parametrize("words", [
     ["--start", "x"], ["--start", "2015-02-30"], ["--end", "2015"], ["--freq", "x"], ["--freq", "0s"],
-    ["--hours", "9-5"], ["--seed", "x"], ["--seed", "-1"]])
+    ["--hours", "9-5"], ["--hours", "09:-5-16:00"], ["--seed", "x"], ["--seed", "-1"]])
 def test_bad_value(tmp_path, words):
     result = cdask("demo-data", *words, cwd=tmp_path)
     check_refused(result, USAGE, words[0], words[1])
