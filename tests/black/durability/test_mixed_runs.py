@@ -26,6 +26,7 @@ from waiting import TIMEOUT, until
 
 import cdask
 import cdask.dataframe as dd
+from cdask._support._patches import forget_handler
 
 cloudpickle.register_pickle_by_value(sys.modules[__name__])
 SCHEDULERS = ["dask", "cdask"]
@@ -320,9 +321,11 @@ def hold_first_request(folder: pathlib.Path, dask_worker: Any) -> None:
 
     async def held(comm: Any, **request: Any) -> Any:
         dask_worker.handlers["get_data"] = serve
+        forget_handler(dask_worker, "get_data")
         await asyncio.to_thread(hold_first_call, "", folder)
         return await serve(comm, **request)
     dask_worker.handlers["get_data"] = held
+    forget_handler(dask_worker, "get_data")
 
 
 @pytest.mark.parametrize("package", CLIENTS)

@@ -24,6 +24,7 @@ from stock_dask import CLIENTS
 from waiting import TIMEOUT, until
 
 import cdask.dataframe as dd
+from cdask._support._patches import forget_handler
 
 cloudpickle.register_pickle_by_value(sys.modules[__name__])
 NBYTES = TOTAL * 8 * 8
@@ -61,6 +62,7 @@ def test_bytes_move_once(dasks: distributed.Client, folder: pathlib.Path, rows: 
             dask_worker.nserved += sum(answer["sizes"])
             return answer
         dask_worker.handlers["cdask_get_shards"] = counting
+        forget_handler(dask_worker, "cdask_get_shards")
 
     query = rows.sort_values("x0")
     query.partitions[0].compute(scheduler=dasks)  # which makes the stores
@@ -69,6 +71,7 @@ def test_bytes_move_once(dasks: distributed.Client, folder: pathlib.Path, rows: 
         kept = query.persist(scheduler=dasks)
         distributed.wait(kept)
     sent = dasks.run(lambda dask_worker: dask_worker.nserved + dask_worker.transfer_outgoing_bytes_total)
+    assert all(dasks.run(lambda dask_worker: dask_worker.nserved).values())
     assert 0 < sum(sent.values()) <= NBYTES
     until(lambda: not shard_files(folder))
 
