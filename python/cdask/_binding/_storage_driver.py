@@ -164,6 +164,16 @@ class FileSystem:
     def path_of(self, url: bytes) -> str:
         return self.root + os.fsdecode(url).removeprefix(self.scheme)
 
+    def with_time_of_change(self, path: str, info: Mapping[str, Any]) -> Mapping[str, Any]:
+        """A file that is overwritten in place keeps its time of creation, which is all that info() of memory:// tells."""
+        if [name for name in VERSIONS + TIMES if info.get(name)] == ["created"]:
+            with contextlib.suppress(NotImplementedError, FileNotFoundError):  # a listed file may be gone by now
+                return {**info, "mtime": self.system.modified(path)}
+        return info
+
+    def version_now(self, path: str) -> str:
+        return version_of(self.with_time_of_change(path, self.system.info(path)))
+
     def report_file(self, request: Any, name: str, path: str, info: Mapping[str, Any]) -> None:
         """The listings of HTTP have no sizes, nor have some of its files."""
         if info["type"] == "directory":
@@ -173,6 +183,7 @@ class FileSystem:
         if info.get("size") is None or info.get("partial") is False or is_weak:
             version, whole = fetch_whole(self.system, path)
             return report(request, name, version, nbytes=len(whole), has_no_ranges=True)
+        info = self.with_time_of_change(path, info)
         return report(request, name, version_of(info), nbytes=info["size"], mtime_ns=mtime_ns(info))
 
     def forget(self, path: str | None) -> None:
@@ -252,7 +263,7 @@ class FileSystem:
         """Listings and info() of one driver may tell different things, so only the same are compared."""
         self.forget(path)
         then, now = (dict(one.split("=", 1) for one in text.split(" ", 1))
-                     for text in (os.fsdecode(version), version_of(self.system.info(path))))
+                     for text in (os.fsdecode(version), self.version_now(path)))
         return any(then[kind] != now[kind] for kind in then.keys() & now.keys())
 
     def read(self, request: Any, path: str) -> None:
@@ -469,7 +480,7 @@ class FileSystem:
         uncached = self.system.fs if isinstance(self.system, CachingFileSystem) else self.system
         is_lease = request.nbytes and path.rpartition("/")[2] == JOURNAL
         with contextlib.suppress(PermissionError):
-            version = version_of(self.system.info(path))
+            version = self.version_now(path)
             return None if is_lease and uncached.cat_file(path) != bytes_of(request) else version
         return None
 

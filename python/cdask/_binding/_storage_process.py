@@ -13,7 +13,7 @@ from .._serializing import _pickling
 from .._serializing._pickled_exceptions import portable
 
 START = "import sys; sys.path[:] = sys.argv[1:]; from cdask._binding._storage_process import main; main()"
-REQUESTS = ("info", "ls", "find", "cat_file", "put_file", "cp_file", "mv", "makedirs", "rm_file", "rm")
+REQUESTS = ("info", "modified", "ls", "find", "cat_file", "put_file", "cp_file", "mv", "makedirs", "rm_file", "rm")
 
 
 class Spawned:
