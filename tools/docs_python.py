@@ -4,6 +4,7 @@ autodoc would list accessors under their private classes, not as Series.str.lowe
 """
 from __future__ import annotations
 
+import ast
 import importlib
 import inspect
 import re
@@ -56,7 +57,8 @@ def signature(thing: Any) -> str:
 
 def docstring(thing: Any) -> str:
     """An indented paragraph before the first section is an example."""
-    whole = thing.__doc__ if inspect.ismodule(thing) else inspect.getdoc(thing)  # which would dedent a module's example
+    # The compiler and getdoc() would dedent a module's example.
+    whole = ast.get_docstring(ast.parse(inspect.getsource(thing)), False) if inspect.ismodule(thing) else inspect.getdoc(thing)
     text, *sections = re.split(r"(?=^\w[\w ]*\n-+$)", whole or "", maxsplit=1, flags=re.MULTILINE)
     text = re.sub(r"(^\S.*\n\n)(?=    )", r"\1::\n\n", text, flags=re.MULTILINE)
     return str(NumpyDocstring(text + "".join(sections), STYLE))
