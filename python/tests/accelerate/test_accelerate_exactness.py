@@ -3,6 +3,7 @@ import gc
 
 import pytest
 
+dask = pytest.importorskip("dask")
 dd = pytest.importorskip("dask.dataframe")
 distributed = pytest.importorskip("distributed")
 
@@ -168,3 +169,23 @@ class TestOnCluster:
             client._send_to_scheduler(message)
         assert entries[-1].is_whole, entries[-1].reasons
         assert_same(future.result(), df.groupby("k").id.min().compute())
+
+    def test_persisted_rows_share_no_key_with_the_tasks_of_dask(self, client, tmp_path):
+        frames = built("df, df[['k', 'id']], df[['k', 'id']].map_partitions(abs).cumsum()", write_sources(tmp_path))
+        with accelerated() as entries:
+            kept, again = ([one.persist() for one in frames] for _ in range(2))
+        distributed.wait(kept)
+        assert all(entry.native for entry in entries)
+        assert {one.key for one in distributed.futures_of(kept)} == {one.key for one in distributed.futures_of(again)}
+        ours = client.run_on_scheduler(lambda dask_scheduler: list(dask_scheduler.tasks))
+        for lazy, persisted in zip(frames, kept, strict=True):
+            assert lazy.optimize(fuse=False).dask.keys().isdisjoint(ours)
+            assert_same(persisted.compute(), lazy.compute())
+
+    def test_a_frame_that_is_fused_in_two_ways_has_two_keys(self, client, folder):
+        first = built("df[['k', 'id']].map_partitions(abs)", folder)
+        second = first.map_partitions(abs)
+        with accelerated():
+            [alone], [together, _] = dask.persist(second), dask.persist(second, first.cumsum())
+        assert {one.key for one in distributed.futures_of(alone)}.isdisjoint(one.key for one in distributed.futures_of(together))
+        assert_same(together.compute(), alone.compute())
