@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdatomic.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -16,6 +15,7 @@ enum answer { ANSWER_NONE, ANSWER_ASKED, ANSWER_BEING_GIVEN, ANSWER_GOES_ON, ANS
 static struct {
     struct parking_lock lock;
     pthread_t thread;
+    atomic_bool *is_parked;
     atomic_int state; /* enum answer */
 } parking;
 
@@ -33,6 +33,7 @@ static void park_if_holding(int number)
         return;
     }
     void *(*release)(void) = parking.lock.release;
+    atomic_store(parking.is_parked, true);
     atomic_store(&parking.state, ANSWER_PARKED); /* releasing may wait for the next holder */
     (void)release();
     for (;;)
@@ -52,7 +53,7 @@ static int await_answer(void)
     }
 }
 
-bool parking_park(pthread_t thread, const struct parking_lock *lock)
+bool parking_park(pthread_t thread, const struct parking_lock *lock, atomic_bool *is_parked)
 {
     struct sigaction action = {.sa_handler = park_if_holding, .sa_flags = SA_RESTART}, before;
     sigfillset(&action.sa_mask);
@@ -60,9 +61,10 @@ bool parking_park(pthread_t thread, const struct parking_lock *lock)
         return false;
     parking.lock = *lock;
     parking.thread = thread;
+    parking.is_parked = is_parked;
     atomic_store(&parking.state, ANSWER_ASKED);
-    bool is_parked = pthread_kill(thread, PARKING_SIGNAL) == 0 && await_answer() == ANSWER_PARKED;
+    bool has_parked = pthread_kill(thread, PARKING_SIGNAL) == 0 && await_answer() == ANSWER_PARKED;
     atomic_store(&parking.state, ANSWER_NONE);
     sigaction(PARKING_SIGNAL, &before, NULL);
-    return is_parked;
+    return has_parked;
 }

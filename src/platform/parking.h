@@ -6,6 +6,7 @@
 #define PLATFORM_PARKING_H
 
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 
 /* Both are about the calling thread, and are called in a signal handler. */
@@ -15,7 +16,8 @@ struct parking_lock {
 };
 
 /* Parks the thread if it holds the lock. Otherwise it goes on, but a system call of its may fail
- * with EINTR. False: it was not parked, or did not answer in time. Blocks: up to a second. */
-bool parking_park(pthread_t thread, const struct parking_lock *lock);
+ * with EINTR. `is_parked` is set before the lock is released, since its next holder may act before
+ * this returns. False: it was not parked, or did not answer in time. Blocks: up to a second. */
+bool parking_park(pthread_t thread, const struct parking_lock *lock, atomic_bool *is_parked);
 
 #endif

@@ -96,8 +96,7 @@ static void park_holder(void *self, struct job *job)
     struct attempt *attempt = attempt_of(job);
     if (look->has_parked || attempt->is_commit || attempt->is_parked)
         return;
-    look->has_parked = parking_park(job->thread, &look->watch->gil);
-    attempt->is_parked = look->has_parked;
+    look->has_parked = parking_park(job->thread, &look->watch->gil, &attempt->is_parked);
 }
 
 /* In a free-threaded interpreter, the threads that wait for the holder look like holders too. The
