@@ -41,6 +41,7 @@ logged() {
 missing() {
     local group probe packages
     { sed -n 's/^[^#].*/build library:& toolchain/p' cmake/libraries.txt; cat tools/bootstrap/packages.txt; } |
+        sed "s/[$]python_version/$python_version/" |
         grep -E "^($groups)\?? " | while read -r group probe packages; do
         has "$probe" || echo "$group $probe $packages"
     done
@@ -101,7 +102,17 @@ report_missing() {
         "Packages of conda-forge need no root, but the network, and micromamba, conda, or a python3 (3.10 or newer) with pip."
 }
 
+# CMake stays with the compiler that it found first, even if that is too old by now, or gone.
+forget_old_compilers() {
+    local cache compiler
+    for cache in build/*/CMakeCache.txt; do
+        compiler=$(sed -n 's/^CMAKE_C_COMPILER:[A-Z]*=//p' "$cache" 2>/dev/null) || continue
+        [ -z "$compiler" ] || is_new_compiler "$compiler" || rm "$cache"
+    done
+}
+
 install_packages
+forget_old_compilers
 case $step in
 check|check-all|servers|bench)
     requirements create_venv build/venv tests/requirements.txt

@@ -2,7 +2,7 @@
 
 # conda-forge's compiler does not see the system's libraries, and two builds of one library do not mix in a process. So the
 # compiler, all libraries and the Python that loads them come together.
-TOOLCHAIN="gcc=16 gxx=16 binutils conda-gcc-specs pkg-config python=$(<"$checkout/.python-version") bzip2 cairo cmocka jemalloc
+TOOLCHAIN="gcc=16 gxx=16 binutils conda-gcc-specs pkg-config python=$python_version bzip2 cairo cmocka jemalloc
            libbrotlidec libcurl liblzma-devel libmicrohttpd libunwind libuv lz4-c msgpack-c openssl pcre2 snappy xxhash yaml zlib zstd"
 
 # Machines without conda get its client as a Python library.
@@ -20,16 +20,16 @@ install_rattler() {
 
 mark_installed() { echo "$1" >"$1/installed"; }
 
-# conda_create PREFIX PACKAGE...
+# conda_create PREFIX PACKAGE...: replaces a prefix that was made of other packages or versions.
 conda_create() {
     local client
-    ! is_installed "$1" || return 0
+    ! is_installed "$1" || [ "$(cat "$1/requested" 2>/dev/null)" != "${*:2}" ] || return 0
     rm -rf "$1"
     if client=$(type -P micromamba || type -P mamba || type -P conda); then
         "$client" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"
     else
         install_rattler && PYTHONPATH=$conda/rattler python3 tools/conda_install.py "$@"
-    fi && mark_installed "$1"
+    fi && echo "${*:2}" >"$1/requested" && mark_installed "$1"
 }
 
 repair_pkg_config() {

@@ -6,6 +6,7 @@ export PIP_USER=0 PIP_REQUIRE_VIRTUALENV=0
 checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 conda=$checkout/build/conda
 toolchain=$conda/toolchain
+python_version=$(<"$checkout/.python-version") # the newest for which all of tests/requirements.txt has wheels
 
 # prepend VARIABLE FOLDER
 prepend() {
@@ -17,12 +18,17 @@ is_installed() {
     [[ -e $1/installed && $(<"$1/installed") == "$1" ]]
 }
 
+# is_new_compiler COMMAND...: whether cmake/CdaskFlags.cmake accepts it.
+is_new_compiler() {
+    "$@" -E -xc - >/dev/null 2>&1 <<<'#if defined __clang__ ? __clang_major__ < 22 : __GNUC__ < 16
+        #error too old
+        #endif'
+}
+
 # Debian 12 and 13 have no GCC 16, but they have Clang 22.
 choose_compiler() {
-    local version
     [ -z "${CC:-}" ] && type -P clang-22 >/dev/null || return 0
-    version=$(cc -dumpversion 2>/dev/null) || version=0
-    ((${version%%.*} >= 16)) || export CC=clang-22
+    is_new_compiler cc || export CC=clang-22
 }
 
 use_conda_packages() {

@@ -1,7 +1,5 @@
 # Sourced: finds out whether something works here, whoever installed it.
 
-python_version=$(<"$checkout/.python-version") # the newest for which all of tests/requirements.txt has wheels
-
 # has KIND[:NAME]
 has() {
     "has_${1%%:*}" "${1#*:}" >/dev/null 2>&1 </dev/null
@@ -20,10 +18,7 @@ has_server() {
 }
 
 has_compiler() {
-    ${CC:-cc} -xc - -o /dev/null <<<'#include <stdio.h>
-        #if defined __clang__ ? __clang_major__ < 22 : __GNUC__ < 16
-        #error too old
-        #endif
+    is_new_compiler ${CC:-cc} && ${CC:-cc} -xc - -o /dev/null <<<'#include <stdio.h>
         int main(void) { return 0; }'
 }
 

@@ -1,4 +1,4 @@
-"""What cannot be installed stops `make check` and is named, and the number of jobs follows a container's limits."""
+"""What cannot be installed stops `make check` and is named, what is too old is replaced, and jobs follow a container's limits."""
 import os
 import shutil
 import subprocess
@@ -41,6 +41,42 @@ def test_pin_that_cannot_be_installed(tmp_path):
     assert "apt-get install its-package\n" in done.stdout
     assert "pandas==0.0.0.1" in done.stderr and "pip install -r tests/requirements.txt" in done.stderr
     assert not list(tmp_path.glob("build/venv/*.installed"))
+
+
+def write_programs(folder, scripts):
+    write(folder, {name: f"#!/bin/sh\n{script}" for name, script in scripts.items()})
+    for name in scripts:
+        (folder / name).chmod(0o755)
+
+
+def compiler_posing_as(*macros):
+    real = shutil.which(os.environ.get("CC", "cc"))
+    return f'exec {real} -w -U__GNUC__ -U__clang__ -U__clang_major__ {" ".join(f"-D{one}" for one in macros)} "$@"'
+
+
+@pytest.mark.parametrize("macros, chosen", [
+    (["__GNUC__=15"], "clang-22"), (["__GNUC__=16"], ""),
+    (["__GNUC__=4", "__clang__", "__clang_major__=18"], "clang-22"), (["__GNUC__=4", "__clang__", "__clang_major__=23"], "")])
+def test_clang_22_takes_the_place_of_an_old_compiler(tmp_path, macros, chosen):
+    write_programs(tmp_path, {"bin/cc": compiler_posing_as(*macros), "bin/clang-22": "exit 1"})
+    shutil.copytree(ROOT / "tools", tmp_path / "tools")
+    shutil.copy(ROOT / ".python-version", tmp_path)
+    env = os.environ | {"CC": "", "PATH": f"{tmp_path}/bin:{os.environ['PATH']}"}
+    assert subprocess.check_output([tmp_path / "tools/shell.sh", "-c", 'printf %s "$CC"'], env=env, text=True) == chosen
+
+
+def test_a_build_by_an_old_compiler_is_configured_again(tmp_path):
+    write_programs(tmp_path, {"old": compiler_posing_as("__GNUC__=12"), "new": compiler_posing_as("__GNUC__=16")})
+    caches = {f"build/{name}/CMakeCache.txt": f"CMAKE_C_COMPILER:FILEPATH={tmp_path / name}" for name in ("old", "new", "gone")}
+    make_check(tmp_path, {**caches, "tests/requirements.txt": "pandas==0.0.0.1"})
+    assert [path.parent.name for path in tmp_path.glob("build/*/CMakeCache.txt")] == ["new"]
+
+
+def test_packages_of_conda_are_replaced_when_other_versions_are_wanted(tmp_path):
+    write_programs(tmp_path, {"micromamba": 'shift 7; mkdir "$1"; shift; echo "$@"'})
+    script = f'for part in paths conda; do . "{ROOT}/tools/bootstrap/$part.sh"; done; PATH=$PWD:$PATH\n' + "".join(
+        f'conda_create "$PWD/prefix" {packages}\n' for packages in ("gcc=14 zlib", "gcc=14 zlib", "gcc=16 zlib", "gcc=16 zlib"))
+    assert subprocess.check_output(["bash", "-ec", script], cwd=tmp_path, text=True) == "gcc=14 zlib\ngcc=16 zlib\n"
 
 
 @pytest.mark.parametrize("groups, limits, expected", [
