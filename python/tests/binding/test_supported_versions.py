@@ -44,6 +44,7 @@ def test_the_policy_is_one():
     [python] = re.findall(r'requires-python = ">=(.*)"', project)
     assert f"| Python | {python} " in policy and oldest.conda == f"python={python}"
     assert f'target-version = "py{python.replace(".", "")}"' in project
+    assert f'python_version = "{(ROOT / ".python-version").read_text().strip()}"' in project
     assert f"sys.version_info < {release_of(python)}" in (ROOT / "python/cdask/__init__.py").read_text()
 
 

@@ -22,7 +22,8 @@ def compile_program(compiler: str, *words: object) -> None:
 
 
 @pytest.mark.parametrize("compiler, standard", [
-    ("gcc", "c11"), ("clang-22", "c11"), ("g++", "c++11"), ("clang++-22", "c++11"), ("gcc", "c23"), ("g++", "c++23")])
+    ("gcc", "c11"), ("clang-22", "c11"), ("g++", "c++11"), ("clang++-22", "c++11"), ("g++", "c++20"), ("g++", "c++23"),
+    ("clang-22", "c23"), ("gcc", "c2x")])  # Debian 12's GCC knows C23 only by that name
 def test_each_header_stands_alone(tmp_path: pathlib.Path, compiler: str, standard: str) -> None:
     """A program may include any header first, and only that one."""
     for header in HEADERS:
@@ -32,7 +33,7 @@ def test_each_header_stands_alone(tmp_path: pathlib.Path, compiler: str, standar
 
 
 @pytest.mark.parametrize("compiler", COMPILERS)
-@pytest.mark.parametrize("standard", ["c++11", "c++23"])
+@pytest.mark.parametrize("standard", ["c++11", "c++20", "c++23"])
 def test_cpp_program(tmp_path: pathlib.Path, compiler: str, standard: str) -> None:
     """A program that uses all macros compiles without warnings and gives the right answers."""
     library = CDASK.parents[1] / "lib"
