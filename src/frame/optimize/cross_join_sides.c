@@ -165,12 +165,10 @@ static const struct rowset *join_with_calls(struct dag *dag, struct dag_node *no
             dag_append(dag, &join.columns[side], mapping_apply(&mapping, input->columns[i]));
     }
     for (int32_t i = 0; i < calls->count; i++) {
-        struct mapping mapping = {.dag = dag,
-                                  /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): 0 or 1 */
-                                  .rows = join.rows[sides[i]],
-                                  .leaf = call_in_side,
-                                  .self = node,
-                                  .input = sides[i]};
+        /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): a side is 0 or 1. */
+        const struct rowset *side_rows = join.rows[sides[i]];
+        struct mapping mapping = {
+            .dag = dag, .rows = side_rows, .leaf = call_in_side, .self = node, .input = sides[i]};
         add_output(dag, &join, sides[i], mapping_apply(&mapping, calls->items[i]));
     }
     const struct rowset *rows = finish_join(dag, node, &join, !node->rows->numbered);

@@ -245,8 +245,9 @@ static CPU_INLINE void write_dense(const struct view *view, uint64_t flip, uint6
         int64_t nvalid = sort_keys_of(view, NULL, keys);
         for (int64_t i = 0; nvalid < own.nrows && i < own.nrows; i++)
             out[i] = missing;
+        /* sort_keys_of() has set the first `nvalid` keys. */
         for (int64_t i = 0; i < nvalid; i++)
-            /* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): so many are set */
+            /* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult) */
             out[keys[i].row] = keys[i].key ^ flip;
         return;
     }
