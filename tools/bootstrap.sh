@@ -102,15 +102,25 @@ report_missing() {
         "Packages of conda-forge need no root, but the network, and micromamba, conda, or a python3 (3.10 or newer) with pip."
 }
 
+# recorded VARIABLE FILE: its value in a file that CMake has written.
+recorded() { sed -n "s/^set($1 \"\(.*\)\")$/\1/p" "$2"; }
+
 # CMake stays with the compiler that it found first, even if that is too old by now, or gone.
 forget_old_compilers() {
-    local cache compiler
-    for cache in build/*/CMakeCache.txt; do
-        compiler=$(sed -n 's/^CMAKE_C_COMPILER:[A-Z]*=//p' "$cache" 2>/dev/null) || continue
-        [ -z "$compiler" ] || is_new_compiler "$compiler" || rm "$cache"
+    local record
+    for record in build/*/CMakeFiles/*/CMakeCCompiler.cmake; do
+        [ ! -e "$record" ] || is_new_compiler "$(recorded CMAKE_C_COMPILER "$record")" $(recorded CMAKE_C_COMPILER_ARG1 "$record") ||
+            rm -rf "${record%/*}" "${record%/CMakeFiles/*}/CMakeCache.txt"
     done
 }
 
+# A newer compiler or Python from elsewhere would hide that it is old, and would not go with its libraries.
+update_toolchain() {
+    ! is_installed "$toolchain" || is_made_of "$toolchain" $TOOLCHAIN ||
+        logged "a newer toolchain from conda-forge into build/conda" install_toolchain
+}
+
+update_toolchain
 install_packages
 forget_old_compilers
 case $step in

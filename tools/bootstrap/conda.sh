@@ -20,10 +20,13 @@ install_rattler() {
 
 mark_installed() { echo "$1" >"$1/installed"; }
 
+# is_made_of PREFIX PACKAGE...
+is_made_of() { is_installed "$1" && [ "$(cat "$1/requested" 2>/dev/null)" = "${*:2}" ]; }
+
 # conda_create PREFIX PACKAGE...: replaces a prefix that was made of other packages or versions.
 conda_create() {
     local client
-    ! is_installed "$1" || [ "$(cat "$1/requested" 2>/dev/null)" != "${*:2}" ] || return 0
+    ! is_made_of "$@" || return 0
     rm -rf "$1"
     if client=$(type -P micromamba || type -P mamba || type -P conda); then
         "$client" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"

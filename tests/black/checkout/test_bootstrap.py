@@ -1,5 +1,6 @@
 """What cannot be installed stops `make check` and is named, what is too old is replaced, and jobs follow a container's limits."""
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -50,8 +51,9 @@ def write_programs(folder, scripts):
 
 
 def compiler_posing_as(*macros):
-    real = shutil.which(os.environ.get("CC", "cc"))
-    return f'exec {real} -w -U__GNUC__ -U__clang__ -U__clang_major__ {" ".join(f"-D{one}" for one in macros)} "$@"'
+    """The real one, with other versions in its macros."""
+    options = " ".join(["-w", "-U__GNUC__", "-U__clang__", "-U__clang_major__", *(f"-D{one}" for one in macros)])
+    return f'PATH={shlex.quote(os.environ["PATH"])} exec {os.environ.get("CC") or "cc"} {options} "$@"'
 
 
 @pytest.mark.parametrize("macros, chosen", [
@@ -65,11 +67,18 @@ def test_clang_22_takes_the_place_of_an_old_compiler(tmp_path, macros, chosen):
     assert subprocess.check_output([tmp_path / "tools/shell.sh", "-c", 'printf %s "$CC"'], env=env, text=True) == chosen
 
 
-def test_a_build_by_an_old_compiler_is_configured_again(tmp_path):
-    write_programs(tmp_path, {"old": compiler_posing_as("__GNUC__=12"), "new": compiler_posing_as("__GNUC__=16")})
-    caches = {f"build/{name}/CMakeCache.txt": f"CMAKE_C_COMPILER:FILEPATH={tmp_path / name}" for name in ("old", "new", "gone")}
-    make_check(tmp_path, {**caches, "tests/requirements.txt": "pandas==0.0.0.1"})
-    assert [path.parent.name for path in tmp_path.glob("build/*/CMakeCache.txt")] == ["new"]
+def test_builds_forget_a_compiler_that_is_old_or_gone(tmp_path):
+    write_programs(tmp_path, {name: compiler_posing_as(f"__GNUC__={version}")
+                              for name, version in {"old": 12, "new": 16, "gone": 16}.items()})
+    write(tmp_path, {"CMakeLists.txt": "cmake_minimum_required(VERSION 4.4)\nproject(any C)",
+                     "cross.cmake": f"set(CMAKE_C_COMPILER {tmp_path}/old)"})
+    for name, compiler, *options in [("old", "old"), ("new", "new"), ("gone", "gone"), ("launched", "new"),
+                                     ("cross", "new", "--toolchain", "cross.cmake")]:
+        subprocess.run(["cmake", "-G", "Ninja", "-B", f"build/{name}", *options], cwd=tmp_path, check=True,
+                       env=os.environ | {"CC": f"{'env ' * (name == 'launched')}{tmp_path / compiler}"})
+    (tmp_path / "gone").unlink()
+    make_check(tmp_path, {"tests/requirements.txt": "pandas==0.0.0.1"})
+    assert sorted(path.parent.name for path in tmp_path.glob("build/*/CMakeCache.txt")) == ["launched", "new"]
 
 
 def test_packages_of_conda_are_replaced_when_other_versions_are_wanted(tmp_path):
