@@ -189,3 +189,27 @@ class TestOnCluster:
             [alone], [together, _] = dask.persist(second), dask.persist(second, first.cumsum())
         assert {one.key for one in distributed.futures_of(alone)}.isdisjoint(one.key for one in distributed.futures_of(together))
         assert_same(together.compute(), alone.compute())
+
+    @pytest.mark.parametrize("shuffle", [
+        lambda rows, other: rows.shuffle("k"), lambda rows, other: rows.merge(other, on="id", broadcast=False),
+        lambda rows, other: rows.merge(other.persist(), on="id", broadcast=False),
+        lambda rows, other: rows.shuffle("k").map_partitions(abs).shuffle("id")],
+        ids=["shuffle", "join", "join with persisted rows", "two shuffles"])
+    def test_a_p2p_shuffle_of_a_frame_that_is_fused_in_two_ways_has_two_ids(self, client, folder, shuffle):
+        def barriers(persisted):
+            def find(keys, dask_scheduler):
+                tasks = [dask_scheduler.tasks[key] for key in keys]
+                for task in tasks:  # which grows
+                    tasks += task.dependencies
+                return {task.key for task in tasks if "barrier" in str(task.key)}
+            return client.run_on_scheduler(find, [one.key for one in distributed.wait(persisted, 60).done])
+
+        first, other = built("df[['k', 'id']].map_partitions(abs), df[['id', 'n']]", folder)
+        lazy = shuffle(first.map_partitions(abs), other)
+        with accelerated() as entries:
+            [alone], [again], [together, _] = dask.persist(lazy), dask.persist(lazy), dask.persist(lazy, first.cumsum())
+        assert all(entry.native for entry in entries)
+        assert barriers(alone) == barriers(again) and barriers(alone) and barriers(alone).isdisjoint(barriers(together))
+        expected, *found = (one.compute().sort_values("id", ignore_index=True) for one in (lazy, alone, together))
+        for rows in found:
+            assert_same(rows, expected)
