@@ -114,7 +114,7 @@ forget_old_compilers() {
     done
 }
 
-# A newer compiler or Python from elsewhere would hide that it is old, and would not go with its libraries.
+# The probes miss an old toolchain if the system has a newer compiler and Python, but those do not go with its libraries.
 update_toolchain() {
     ! is_installed "$toolchain" || is_made_of "$toolchain" $TOOLCHAIN ||
         logged "a newer toolchain from conda-forge into build/conda" install_toolchain

@@ -19,14 +19,17 @@ conda_create() {
     micromamba create -y -q --override-channels -c conda-forge -p "$@"
 }
 
-# run_once FUNCTION: unless it has succeeded before, with the same text. Its output is shown only if it fails.
+# run_once FUNCTION: unless it has succeeded before, and the wheel's scripts are as they were then.
+# Its output is shown only if it fails.
 run_once() {
-    [ "$(cat "$work/$1.done" 2>/dev/null)" != "$(declare -f "$1")" ] || return 0
+    local recipe
+    recipe=$(cat tools/wheel/*.sh tools/wheel/requirements.txt | cksum)
+    [ "$(cat "$work/$1.done" 2>/dev/null)" != "$recipe" ] || return 0
     echo "wheel: ${1//_/ }"
     set +e # a subshell in a condition would go on after an error
     (set -e; "$1") >"$work/$1.log" 2>&1
     local status=$?
     set -e
     [ $status = 0 ] || { tail -40 "$work/$1.log" >&2; exit $status; }
-    declare -f "$1" >"$work/$1.done"
+    echo "$recipe" >"$work/$1.done"
 }
