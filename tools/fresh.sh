@@ -47,7 +47,7 @@ create_system() {
             apt-get update; apt-get install -y locales tzdata; localedef -i de_DE -f UTF-8 de_DE.UTF-8"
     fi
     git bundle create "$system/srv/cdask.bundle" HEAD
-    inside "git clone /srv/cdask.bundle cdask"
+    inside "git clone --quiet /srv/cdask.bundle cdask"
 }
 
 # The README's packages must suffice, so this comes first, in a copy of the system. ccache saves the second compilation.
