@@ -35,6 +35,7 @@ struct nanny {
     uint64_t started_ns;
     uint64_t spared_until_ns; /* a full worker is not killed before then, */
     int64_t spared_nbytes;    /* if it has no more than this */
+    uint64_t report_due_ns;   /* or is yet to report its peak; 0: it has */
     uint32_t nshort;          /* lives in a row that ended at once */
     bool is_registered;
     bool leaves;        /* the worker, for a reason of its own */

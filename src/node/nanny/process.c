@@ -22,6 +22,9 @@
 /* A full worker may save its results for so long, unless it grows by this part of its limit. */
 #define SAVING_NS     ((uint64_t)2000000000)
 #define SAVING_GROWTH 0.05
+/* Before that, it has so long to report its peak, however it grows. Without the report, the
+ * scheduler takes the kill for a crash. */
+#define REPORT_NS ((uint64_t)1000000000)
 
 void nanny_keep_handover(struct nanny *nanny, int fd)
 {
@@ -34,6 +37,8 @@ static void take_word(struct nanny *nanny, char word)
 {
     nanny->leaves |= word == NANNY_LEAVES;
     nanny->renews = word == NANNY_RENEWS || (nanny->renews && word != NANNY_LEAVES);
+    if (word == NANNY_RENEWS || word == NANNY_TOLD) /* a full worker says both after its report */
+        nanny->report_due_ns = 0;
     if (word == NANNY_TOLD && nanny->is_full) {
         nanny->spared_until_ns = 0;
         nanny_look_at_memory(&nanny->monitor);
@@ -178,7 +183,7 @@ void nanny_end_worker(struct nanny *nanny, double timeout_s)
 /* ---- memory ---- */
 
 /* The scheduler is told why before the worker is gone, so that whoever waits for its tasks learns
- * it, and the worker saves results. If it goes on growing, both end with the next look. */
+ * it, and the worker saves results. If it goes on growing, the saving ends with the next look. */
 void nanny_look_at_memory(uv_timer_t *timer)
 {
     struct nanny *nanny = timer->data;
@@ -188,12 +193,15 @@ void nanny_look_at_memory(uv_timer_t *timer)
         nanny->pid ? process_memory_nbytes(nanny->pid) - nanny->options.inherited_nbytes : 0;
     bool was_full = nanny->is_full;
     nanny->is_full = (double)nbytes > terminate * (double)limit;
+    uint64_t now_ns = uv_hrtime();
+    bool has_grown = nbytes > nanny->spared_nbytes && now_ns >= nanny->report_due_ns;
     if (nanny->is_full && !was_full && nanny->is_registered) {
-        nanny->spared_until_ns = uv_hrtime() + SAVING_NS;
+        nanny->report_due_ns = now_ns + REPORT_NS;
+        nanny->spared_until_ns = now_ns + SAVING_NS;
         nanny->spared_nbytes = nbytes + (int64_t)(SAVING_GROWTH * (double)limit);
         nanny_tell(nanny, NANNY_FULL);
-    } else if (nanny->is_full && (!nanny->is_registered || nbytes > nanny->spared_nbytes ||
-                                  uv_hrtime() >= nanny->spared_until_ns)) {
+    } else if (nanny->is_full &&
+               (!nanny->is_registered || has_grown || now_ns >= nanny->spared_until_ns)) {
         nanny_say(nanny, "WARNING",
                   "Worker process %d exceeded %d%% memory budget. Restarting...  Process memory: "
                   "%" PRId64 " bytes -- Worker memory limit: %" PRId64 " bytes",
