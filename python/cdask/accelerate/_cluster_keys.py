@@ -8,7 +8,7 @@ import dataclasses
 import functools
 import graphlib
 from collections.abc import Container
-from typing import Any
+from typing import Any, NamedTuple
 
 from dask.base import tokenize
 
@@ -17,7 +17,13 @@ from ._fusion import under_key
 from ._timing import name_in
 
 
-def takes(task: Any, shuffle_id: str) -> bool:
+class Renaming(NamedTuple):
+    barrier_key: str  # the new one
+    old_id: str
+    new_id: str
+
+
+def takes_id(task: Any, shuffle_id: str) -> bool:
     return any(type(one) is str and one == shuffle_id for one in getattr(task, "args", ()))
 
 
@@ -26,21 +32,31 @@ def shuffle_ids(tasks: dict[Any, Any], inputs_of: dict[Any, Any]) -> dict[Any, s
     ids = {key: tasks[key].spec.id for key in inputs_of if type(tasks[key]).__name__ == "P2PBarrierTask"}
     neighbours = [(barrier, one) for barrier in ids for one in inputs_of[barrier]]
     neighbours += [(one, key) for key, inputs in inputs_of.items() for one in inputs if one in ids]
-    return ids if all(takes(tasks.get(one), ids[barrier]) for barrier, one in neighbours) else {}
+    return ids if all(takes_id(tasks.get(one), ids[barrier]) for barrier, one in neighbours) else {}
 
 
 def with_id(task: Any, key: Any, old: str, new: str) -> Any:
     return Task(key, task.func, *(new if type(one) is str and one == old else one for one in task.args), **task.kwargs)
 
 
-def rename_shuffle(tasks: dict[Any, Any], key: str, new: str) -> str:
-    """Gives a barrier and its transfers a new id, and returns its new key. The scheduler finds a barrier by the id in its key."""
+def rename_shuffle(tasks: dict[Any, Any], key: str, new: str) -> Renaming:
+    """Gives a barrier and its transfers a new id. The scheduler finds a barrier by the id in its key."""
     barrier = tasks.pop(key)
     old, transfers = barrier.spec.id, {one: (f"{one[0]}-{new}", *one[1:]) for one in sorted(barrier.dependencies)}
     tasks.update({new_key: with_id(tasks.pop(one), new_key, old, new) for one, new_key in transfers.items()})
     key, spec = key.replace(old, new), dataclasses.replace(barrier.spec, id=new)
     tasks[key] = type(barrier)(key, barrier.func, new, *map(TaskRef, transfers.values()), spec=spec)
-    return key
+    return Renaming(key, old, new)
+
+
+def rename_shuffles(made: dict[Any, Any], barriers: dict[Any, str], originals: dict[Any, Any]) -> dict[Any, Renaming]:
+    """Renames all of these shuffles if a transfer of one has changed, since the two shuffles of a join must change together.
+    Two joins that shared one could disagree on the workers of its partitions."""
+    transfers = sorted(one for barrier in barriers for one in originals[barrier].dependencies)
+    if all(made[one] is originals[one] for one in transfers):
+        return {}
+    token = tokenize([sorted(map(str, made[one].dependencies)) for one in transfers])
+    return {barrier: rename_shuffle(made, barrier, tokenize(old, token)) for barrier, old in barriers.items()}
 
 
 def renamed(tasks: dict[Any, Any], changed: Container[str]) -> tuple[dict[Any, Any], dict[Any, Any]]:
@@ -54,19 +70,15 @@ def renamed(tasks: dict[Any, Any], changed: Container[str]) -> tuple[dict[Any, A
     # The key of a barrier is a string. It changes together with those of its inputs, or not at all.
     fixed = {one for key, inputs in inputs_of.items() if type(key) is not tuple for one in (key, *inputs)}
     made, keys, undecided = dict(tasks), dict[Any, Any](), shuffle_ids(tasks, inputs_of)
-    ids: dict[Any, tuple[str, str]] = {}  # the old and the new one, by the barrier's old key
+    shuffles: dict[Any, Renaming] = {}  # by the barrier's old key
     for key in filter(inputs_of.__contains__, graphlib.TopologicalSorter(inputs_of).static_order()):
-        # The two shuffles of a join change together. Two joins that shared one could disagree on the workers of its partitions.
-        old_ids = {one: undecided.pop(one) for one in inputs_of[key] if one in undecided}
-        transfers = sorted(one for barrier in old_ids for one in inputs_of[barrier])
-        if any(made[one] is not tasks[one] for one in transfers):
-            token = tokenize([sorted(map(str, made[one].dependencies)) for one in transfers])
-            ids |= {barrier: (old, tokenize(old, token)) for barrier, old in old_ids.items()}
-            keys |= {barrier: rename_shuffle(made, barrier, ids[barrier][1]) for barrier in old_ids}
+        barriers = {one: undecided.pop(one) for one in inputs_of[key] if one in undecided}
+        for barrier, shuffle in rename_shuffles(made, barriers, tasks).items():
+            shuffles[barrier], keys[barrier] = shuffle, shuffle.barrier_key
         if new_inputs := {one: keys[one] for one in inputs_of[key] if one in keys}:
             made[key] = made[key].substitute(new_inputs)
-            for barrier in filter(ids.__contains__, new_inputs):
-                made[key] = with_id(made[key], key, *ids[barrier])
+            for shuffle in (shuffles[one] for one in new_inputs if one in shuffles):
+                made[key] = with_id(made[key], key, shuffle.old_id, shuffle.new_id)
         if key not in fixed and (new_inputs or key[0] in changed):
             keys[key] = new = new_name(key[0], frozenset(str(name_in(keys.get(one, one))) for one in inputs_of[key])), *key[1:]
             made[new] = under_key(new, made.pop(key))
