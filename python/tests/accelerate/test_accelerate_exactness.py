@@ -85,9 +85,19 @@ def test_shared_metas_tell_equal_constants_and_dtypes_apart(folder):
     assert schemas(tuned(lazy.expr)) == schemas(lazy.expr.simplify())
 
 
+def barriers(persisted):
+    def find(keys, dask_scheduler):
+        tasks = [dask_scheduler.tasks[key] for key in keys]
+        for task in tasks:  # which grows
+            tasks += task.dependencies
+        return {task.key for task in tasks if "barrier" in str(task.key)}
+    return distributed.default_client().run_on_scheduler(find, [one.key for one in distributed.wait(persisted, 60).done])
+
+
 class TestOnCluster:
     @pytest.fixture(scope="class")
-    def client(self):
+    @classmethod
+    def client(cls):
         with distributed.Client(n_workers=1, threads_per_worker=1, dashboard_address=None, host="127.0.0.1") as client:
             yield client
 
@@ -196,14 +206,6 @@ class TestOnCluster:
         lambda rows, other: rows.shuffle("k").map_partitions(abs).shuffle("id")],
         ids=["shuffle", "join", "join with persisted rows", "two shuffles"])
     def test_a_p2p_shuffle_of_a_frame_that_is_fused_in_two_ways_has_two_ids(self, client, folder, shuffle):
-        def barriers(persisted):
-            def find(keys, dask_scheduler):
-                tasks = [dask_scheduler.tasks[key] for key in keys]
-                for task in tasks:  # which grows
-                    tasks += task.dependencies
-                return {task.key for task in tasks if "barrier" in str(task.key)}
-            return client.run_on_scheduler(find, [one.key for one in distributed.wait(persisted, 60).done])
-
         first, other = built("df[['k', 'id']].map_partitions(abs), df[['id', 'n']]", folder)
         lazy = shuffle(first.map_partitions(abs), other)
         with accelerated() as entries:
@@ -213,3 +215,33 @@ class TestOnCluster:
         expected, *found = (one.compute().sort_values("id", ignore_index=True) for one in (lazy, alone, together))
         for rows in found:
             assert_same(rows, expected)
+
+    def test_a_shuffle_keeps_its_id_if_a_fused_task_hides_it(self, client, folder):
+        from cdask._dask_tasks._dask_api import Task
+        from cdask.accelerate._cluster_keys import renamed
+
+        lazy = built("df[['k', 'id']].shuffle('k')", folder).optimize()
+        tasks, outputs = dict(lazy.__dask_graph__()), lazy.__dask_keys__()
+        [barrier] = (key for key in tasks if isinstance(key, str))
+        sources = {key[0] for key, task in tasks.items() if not task.dependencies}
+        assert barrier not in renamed(tasks, sources)[0]
+
+        hiding = next(key for key, task in tasks.items() if barrier in task.dependencies)
+        tasks[hiding] = Task(hiding, lambda rows: rows, tasks[hiding])
+        made, keys = renamed(tasks, sources)
+        assert barrier in made and sources <= {key[0] for key in keys}
+        ids = [one for rows in client.get(made, [keys.get(key, key) for key in outputs]) for one in rows.id]
+        assert sorted(ids) == sorted(lazy.id.compute())
+
+
+def test_two_plans_join_the_same_rows_on_three_workers(folder):
+    with distributed.Client(n_workers=3, threads_per_worker=1, dashboard_address=None, host="127.0.0.1"):
+        first, other = built("df[['k', 'id']].map_partitions(abs), df[['id', 'n']]", folder)
+        lazy = first.map_partitions(abs).merge(other, on="id", broadcast=False)
+        with accelerated() as entries:
+            [alone], [together, _] = dask.persist(lazy), dask.persist(lazy, first.cumsum())
+        assert entries and all(entry.native for entry in entries)
+        assert len(barriers(alone)) == 2 and barriers(alone).isdisjoint(barriers(together))
+        *found, expected = (one.compute().sort_values("id", ignore_index=True) for one in (alone, together, lazy))
+    for rows in found:
+        assert_same(rows, expected)

@@ -43,7 +43,8 @@ def test_it_waits_for_persisted_rows_with_their_own_client(folder):
 
 class TestOnCluster:
     @pytest.fixture(scope="class")
-    def client(self):
+    @classmethod
+    def client(cls):
         with distributed.Client(n_workers=1, threads_per_worker=1, processes=False, protocol="tcp", host="127.0.0.1",
                                 dashboard_address=None) as client:
             yield client
