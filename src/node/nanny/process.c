@@ -37,7 +37,7 @@ static void take_word(struct nanny *nanny, char word)
 {
     nanny->leaves |= word == NANNY_LEAVES;
     nanny->renews = word == NANNY_RENEWS || (nanny->renews && word != NANNY_LEAVES);
-    if (word == NANNY_RENEWS || word == NANNY_TOLD) /* a full worker says both after its report */
+    if (word == NANNY_RENEWS) /* a full worker that saves results says so after its report */
         nanny->report_due_ns = 0;
     if (word == NANNY_TOLD && nanny->is_full) {
         nanny->spared_until_ns = 0;
