@@ -4,6 +4,7 @@ import pickle
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -196,9 +197,8 @@ def test_a_head_leaves_a_join_whole_if_others_need_its_rows() -> None:
 BUDGET = 8_000_000
 
 
-def stream_within_budget(rows: Any, column: str, **run: Any) -> tuple[int, int]:
-    """The sum of a column, and the bytes that were spilled."""
-    total = nbytes = 0
+def stream_here(build: Callable[[], Any], column: str, run: dict[str, Any]) -> tuple[int, int]:
+    rows, total, nbytes = build(), 0, 0
     with cdask.config.set(memory_budget=BUDGET, **run):
         before = _context.memory()
         for batch in batches_of(rows):
@@ -210,27 +210,45 @@ def stream_within_budget(rows: Any, column: str, **run: Any) -> tuple[int, int]:
         return total, _context.memory().put_on_disk - before.put_on_disk
 
 
+def stream_within_budget(build: Callable[[], Any], column: str, **run: Any) -> tuple[int, int]:
+    """The sum of a column, and the bytes that were spilled. It runs in a new process, since what earlier tests have left in the
+    context, such as ended jobs, would take a part of so small a budget.
+    The frame is built there, since pickling would compute it."""
+    program = "import pickle, sys, test_local_pieces as tests; print(*tests.stream_here(*pickle.load(sys.stdin.buffer)))"
+    printed = subprocess.check_output([sys.executable, "-c", program], input=pickle.dumps((build, column, run)), timeout=280,
+                                      env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)})
+    total, spilled = map(int, printed.split())
+    return total, spilled
+
+
 @pytest.mark.parametrize("run", RUNS)
 def test_a_join_of_five_times_the_budget_streams_without_spilling(run: dict[str, Any]) -> None:
-    assert stream_within_budget(squared(2000), "x_y", **run) == (2000 * sum(range(2000)), 0)
+    assert stream_within_budget(partial(squared, 2000), "x_y", **run) == (2000 * sum(range(2000)), 0)
+
+
+def joined_by_divisions() -> Any:
+    side = dd.from_pandas(pd.DataFrame({"x": range(3000)}, pd.Index(np.arange(3000) // 1500, name="k")), 2)
+    return side.join(side, rsuffix="_y")
 
 
 def test_a_join_by_divisions_streams() -> None:
-    side = dd.from_pandas(pd.DataFrame({"x": range(3000)}, pd.Index(np.arange(3000) // 1500, name="k")), 2)
-    assert stream_within_budget(side.join(side, rsuffix="_y"), "x_y") == (1500 * sum(range(3000)), 0)
+    assert stream_within_budget(joined_by_divisions, "x_y") == (1500 * sum(range(3000)), 0)
+
+
+def joined_without_statistics(path: Path) -> Any:
+    side = dd.read_csv(path)
+    return side.merge(side[side.x >= 0], on="k")
 
 
 def test_a_join_streams_if_no_statistic_shows_its_size(tmp_path: Path) -> None:
-    pd.DataFrame({"k": "a", "x": range(2000)}).to_csv(tmp_path / "a.csv", index=False)
-    # In a new process: what earlier tests have left in the caches would take a part of so small a budget.
-    program = ("import sys, test_local_pieces as tests; side = tests.dd.read_csv(sys.argv[1]); "
-               "print(*tests.stream_within_budget(side.merge(side[side.x >= 0], on='k'), 'x_y'))")
-    printed = subprocess.check_output([sys.executable, "-c", program, tmp_path / "a.csv"], timeout=280,
-                                      env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)})
-    assert tuple(map(int, printed.split())) == (2000 * sum(range(2000)), 0)
+    pd.DataFrame({"k": "a", "x": range(2000)}).to_csv(path := tmp_path / "a.csv", index=False)
+    assert stream_within_budget(partial(joined_without_statistics, path), "x_y") == (2000 * sum(range(2000)), 0)
+
+
+def wide_groups(count: int) -> Any:
+    keys = pd.DataFrame({"k": np.arange(count) * 7919 % count})
+    return dd.from_pandas(keys, 2).assign(**{f"x{i}": i for i in range(45)}).groupby("k").sum()
 
 
 def test_groups_of_five_times_the_budget_stream() -> None:
-    keys = pd.DataFrame({"k": np.arange(120_000) * 7919 % 120_000})
-    rows = dd.from_pandas(keys, 2).assign(**{f"x{i}": i for i in range(45)}).groupby("k").sum()
-    assert stream_within_budget(rows, "x3")[0] == 3 * len(keys)
+    assert stream_within_budget(partial(wide_groups, 120_000), "x3")[0] == 3 * 120_000
