@@ -6,7 +6,8 @@ file(GLOB_RECURSE parsers CONFIGURE_DEPENDS
     src/platform/*.c src/base/*.c src/compression/*.c src/wire/*.c src/core/*.c src/column/*.c src/io/*.c
     src/graph/*.c src/payload/*.c)
 file(GLOB programs CONFIGURE_DEPENDS src/frame/exec/program*.c src/frame/expr/lifetime.c
-    src/frame/expr/nodes.c src/frame/expr/query_syntax.c src/frame/exec/sender.c src/frame/exec/shared.c
+    src/frame/expr/nodes.c src/frame/expr/query_syntax.c src/frame/expr/sample_cache.c
+    src/frame/exec/sender.c src/frame/exec/shared.c
     src/frame/ops/shuffle/shard_codec.c src/frame/ops/shuffle/shard_dictionaries.c)
 file(GLOB connections CONFIGURE_DEPENDS src/node/*.c)
 add_library(cdask_fuzzed STATIC ${parsers} ${programs} ${connections} ${PROJECT_BINARY_DIR}/version.c)

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/plain.h"
 #include "base/quantity.h"
+#include "frame/expr/expression.h"
 #include "graph/context.h"
 #include "platform/files.h"
 #include "platform/machine.h"
@@ -80,8 +81,12 @@ static dk_status set_budget(dk_context *dk, int64_t nbytes, bool is_asked_for, c
 {
     const char *chosen = NULL;
     DK_TRY(choose_folder(folder, &chosen, err));
+    int64_t before = memory_use(dk->memory).budget; /* 0: none */
     if (memory_set_budget(dk->memory, nbytes, is_asked_for, chosen) != DK_OK)
         return error_nomem(err);
+    /* The caches cannot spill, and may have grown past the new budget. */
+    if (!before || nbytes < before)
+        expressions_clear_caches(dk->expressions);
     return DK_OK;
 }
 

@@ -1,4 +1,5 @@
 """Data beyond the memory budget is put on disk, with the same results."""
+import gc
 import warnings
 
 import numpy as np
@@ -118,3 +119,34 @@ def test_joins_of_two_large_sides_keep_their_order(how, keys):
             joined.append((lazy.map_partitions(len).compute().tolist(), lazy.compute()))
     assert joined[0][0] == joined[1][0] and sum(joined[0][0]) > 0
     pd.testing.assert_frame_equal(joined[0][1], joined[1][1])
+
+
+def read_many_footers(folder):
+    for number in range(200):
+        pd.DataFrame({f"c{column}": [number] for column in range(50)}).to_parquet(folder / f"{number}.parquet")
+    assert len(dd.read_parquet(folder)) == 200
+
+
+def draw_many_samples(folder):
+    pd.DataFrame({"k": np.arange(5000), **{f"x{i}": np.arange(5000) + i for i in range(60)}}).to_parquet(folder / "small.parquet")
+    pd.DataFrame({"k": np.arange(50_000) % 5000}).to_parquet(folder / "large.parquet")
+    small, large = dd.read_parquet(folder / "small.parquet"), dd.read_parquet(folder / "large.parquet")
+    for number in range(60):
+        assert len(large.merge(small[small[f"x{number}"] < 100], on="k")) == 10 * (100 - number)
+
+
+@pytest.mark.parametrize("fill_cache", [read_many_footers, draw_many_samples])
+def test_caches_take_only_a_part_of_a_small_budget(tmp_path, fill_cache):
+    def memory_under(budget, action=lambda folder: None):
+        with cdask.config.set(memory_budget=budget):
+            dd.from_dict({"a": [1]}, npartitions=1).compute()  # which applies the budget
+            action(tmp_path)
+            gc.collect()
+            return _context.memory().current
+
+    memory_under("2GB")
+    before = memory_under("16MB")
+    cached = memory_under("1GB", fill_cache) - before
+    assert cached > 2_000_000
+    assert memory_under("16MB") - before < cached / 8
+    assert memory_under("16MB", fill_cache) - before < 1_500_000

@@ -244,6 +244,8 @@ struct expressions {
 
 struct expressions *expressions_new(struct memory *memory) DK_NODISCARD;
 void expressions_free(struct expressions *expressions);
+/* Drops the cached samples and Parquet footers, which are read again when they are needed. */
+void expressions_clear_caches(struct expressions *expressions);
 
 /* Every public function that makes expressions is between building_begin() and either hand_out(),
  * with the frame that its caller gets and may forget, or building_end(). Nests. */

@@ -24,14 +24,19 @@ struct expressions *expressions_new(struct memory *memory)
     return expressions;
 }
 
+void expressions_clear_caches(struct expressions *expressions)
+{
+    sample_cache_clear(expressions);
+    footer_cache_clear(expressions->footers);
+}
+
 void expressions_free(struct expressions *expressions)
 {
     if (!expressions)
         return;
     for (int i = 0; i < FACTS_KEPT; i++)
         dk_value_unref(expressions->facts[i].value);
-    for (int i = 0; i < SAMPLES_KEPT; i++)
-        column_unref(expressions->samples.columns[i]);
+    sample_cache_clear(expressions);
     footer_cache_free(expressions->footers);
     nodes_deinit(&expressions->nodes);
     vector_deinit(&expressions->type_slots);

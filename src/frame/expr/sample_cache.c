@@ -2,6 +2,11 @@
 
 #include "frame/expr/expression.h"
 
+/* The cache cannot spill, so it takes only this part of a memory budget, */
+#define BUDGET_SHARE 64
+/* but enough for the samples of one query, which would otherwise be drawn again and again. */
+#define NBYTES_MIN (INT64_C(1) << 20)
+
 struct column *sample_cache_get(struct expressions *expressions, struct token token)
 {
     const struct sample_cache *cache = &expressions->samples;
@@ -15,14 +20,46 @@ struct column *sample_cache_get(struct expressions *expressions, struct token to
     return found;
 }
 
+/* Takes samples out, oldest first, until the next place is free and `nbytes` or fewer are left.
+ * Returns how many it has put into `evicted`. */
+static size_t evict(struct sample_cache *cache, int64_t nbytes, struct column **evicted)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < SAMPLES_KEPT && (i == 0 || cache->nbytes > nbytes); i++) {
+        struct column **place = &cache->columns[(cache->count + i) % SAMPLES_KEPT];
+        if (!*place)
+            continue;
+        cache->nbytes -= view_nbytes(&(*place)->view);
+        evicted[count++] = *place;
+        *place = NULL;
+    }
+    return count;
+}
+
 void sample_cache_put(struct expressions *expressions, struct token token, struct column *column)
 {
     struct sample_cache *cache = &expressions->samples;
+    struct column *evicted[SAMPLES_KEPT];
+    int64_t budget = memory_use(expressions->memory).budget;
+    int64_t share = budget ? budget / BUDGET_SHARE : INT64_MAX;
+    int64_t nbytes = view_nbytes(&column->view);
     pthread_mutex_lock(&expressions->nodes.lock);
+    size_t nevicted = evict(cache, (share > NBYTES_MIN ? share : NBYTES_MIN) - nbytes, evicted);
     size_t at = cache->count++ % SAMPLES_KEPT;
-    struct column *oldest = cache->columns[at];
     cache->tokens[at] = token;
     cache->columns[at] = column_ref(column);
+    cache->nbytes += nbytes;
     pthread_mutex_unlock(&expressions->nodes.lock);
-    column_unref(oldest);
+    for (size_t i = 0; i < nevicted; i++)
+        column_unref(evicted[i]);
+}
+
+void sample_cache_clear(struct expressions *expressions)
+{
+    pthread_mutex_lock(&expressions->nodes.lock);
+    struct sample_cache cleared = expressions->samples;
+    expressions->samples = (struct sample_cache){0};
+    pthread_mutex_unlock(&expressions->nodes.lock);
+    for (int i = 0; i < SAMPLES_KEPT; i++)
+        column_unref(cleared.columns[i]);
 }

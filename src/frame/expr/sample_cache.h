@@ -15,11 +15,13 @@ struct sample_cache {
     struct token tokens[SAMPLES_KEPT];
     struct column *columns[SAMPLES_KEPT]; /* NULL: a free place */
     uint64_t count;                       /* so far: the next one takes the oldest one's place */
+    int64_t nbytes;
 };
 
 /* A new reference; NULL: it is not there. */
 struct column *sample_cache_get(struct expressions *expressions, struct token token);
 /* Borrows the column. */
 void sample_cache_put(struct expressions *expressions, struct token token, struct column *column);
+void sample_cache_clear(struct expressions *expressions);
 
 #endif

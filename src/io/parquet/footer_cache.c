@@ -34,6 +34,13 @@ static void empty_cache(struct footer_cache *cache)
     cache->nbytes = 0;
 }
 
+void footer_cache_clear(struct footer_cache *cache)
+{
+    pthread_mutex_lock(cache->lock);
+    empty_cache(cache);
+    pthread_mutex_unlock(cache->lock);
+}
+
 void footer_cache_free(struct footer_cache *cache)
 {
     if (!cache)

@@ -17,5 +17,6 @@ void footer_cache_free(struct footer_cache *cache);
 struct parquet_footer *footer_cache_get(struct footer_cache *cache, struct token token);
 /* Takes a reference of its own. The footer must not change any more. */
 void footer_cache_put(struct footer_cache *cache, struct parquet_footer *footer);
+void footer_cache_clear(struct footer_cache *cache);
 
 #endif
