@@ -94,6 +94,11 @@ static inline bool memory_is_plenty(const struct memory *memory)
     return atomic_load_explicit(&memory->current, memory_order_relaxed) <
            atomic_load_explicit(&memory->budget, memory_order_relaxed) / 4;
 }
+/* What one cache may hold. It cannot spill, so this is a small part of the budget. */
+static inline int64_t memory_cache_allowance(const struct memory *memory)
+{
+    return atomic_load_explicit(&memory->budget, memory_order_relaxed) / 64;
+}
 /* Moves a block to disk and returns its new place; NULL when it stays. Its pages are written at
  * once, so that the system can drop them whenever it wants to. */
 void *memory_put_on_disk(struct memory *memory, void *ptr, size_t nbytes) DK_NODISCARD;

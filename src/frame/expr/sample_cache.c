@@ -2,9 +2,7 @@
 
 #include "frame/expr/expression.h"
 
-/* The cache cannot spill, so it takes only this part of a memory budget, */
-#define BUDGET_SHARE 64
-/* but enough for the samples of one query, which would otherwise be drawn again and again. */
+/* Under any budget, the samples of one query fit. Otherwise they would be drawn again and again. */
 #define NBYTES_MIN (INT64_C(1) << 20)
 
 struct column *sample_cache_get(struct expressions *expressions, struct token token)
@@ -40,11 +38,11 @@ void sample_cache_put(struct expressions *expressions, struct token token, struc
 {
     struct sample_cache *cache = &expressions->samples;
     struct column *evicted[SAMPLES_KEPT];
-    int64_t budget = memory_use(expressions->memory).budget;
-    int64_t share = budget ? budget / BUDGET_SHARE : INT64_MAX;
+    int64_t allowance = memory_cache_allowance(expressions->memory);
+    int64_t most = allowance > NBYTES_MIN ? allowance : NBYTES_MIN;
     int64_t nbytes = view_nbytes(&column->view);
     pthread_mutex_lock(&expressions->nodes.lock);
-    size_t nevicted = evict(cache, (share > NBYTES_MIN ? share : NBYTES_MIN) - nbytes, evicted);
+    size_t nevicted = evict(cache, most - nbytes, evicted);
     size_t at = cache->count++ % SAMPLES_KEPT;
     cache->tokens[at] = token;
     cache->columns[at] = column_ref(column);

@@ -3,8 +3,6 @@
 /* A full cache is emptied. Half of the slots stay free, so that each search ends. */
 #define NSLOTS     4096
 #define NBYTES_MAX ((size_t)32 << 20)
-/* The cache cannot spill, so it takes only this part of a memory budget. */
-#define BUDGET_SHARE 64
 
 struct footer_cache {
     struct memory *memory;
@@ -78,8 +76,8 @@ static size_t estimate_nbytes(const struct parquet_footer *footer)
 void footer_cache_put(struct footer_cache *cache, struct parquet_footer *footer)
 {
     size_t nbytes = estimate_nbytes(footer);
-    size_t share = (size_t)memory_use(cache->memory).budget / BUDGET_SHARE;
-    size_t most = share && share < NBYTES_MAX ? share : NBYTES_MAX;
+    size_t allowance = (size_t)memory_cache_allowance(cache->memory);
+    size_t most = allowance < NBYTES_MAX ? allowance : NBYTES_MAX;
     if (nbytes > most)
         return;
     pthread_mutex_lock(cache->lock);
