@@ -42,6 +42,11 @@ def under_run(contender: Contender) -> Contender:
     return contender._replace(command=[python, "-m", "cdask", "run", *words], is_own=True, variables=variables)
 
 
+def compile_package(tree: Path) -> None:
+    """As pip has compiled the peers. Otherwise a first query compiles the modules that it needs, and each query is a first one."""
+    subprocess.run([sys.executable, "-m", "compileall", "-q", tree / "python/cdask"], check=True)
+
+
 def is_there(contender):
     if contender.module:
         found, what = importlib.util.find_spec(contender.module), f"no Python module {contender.module}"

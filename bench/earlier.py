@@ -9,7 +9,7 @@ from pathlib import Path
 from statistics import geometric_mean, median
 from typing import Any, NamedTuple
 
-from contenders import PEERS, PROGRAMS, ROOT, Contender, note
+from contenders import PEERS, PROGRAMS, ROOT, Contender, compile_package, note
 from tables import print_table
 
 BUILDS = ROOT / "build/bench-commits"
@@ -37,7 +37,7 @@ def build(commit: str) -> Path:
     shutil.copytree(ROOT / "bench", tree / "bench", dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.[ch]", "*.cpp", "*.txt"))
     if not (link := tree / "build/benchbox").is_symlink():
         link.symlink_to(ROOT / "build/benchbox")
-    output_of(sys.executable, "-m", "compileall", "-q", tree / "python/cdask", ROOT / "python/cdask")
+    compile_package(tree)
     return tree
 
 

@@ -110,6 +110,7 @@ def main():
         note(f"the machine is busy (load {load:.1f}); compare ratios only")
     results = {"machine": about, "commit": measured_commit(), "date": str(datetime.date.today()), "rounds": settings.rounds}
     all_ok = True
+    contenders.compile_package(ROOT)
     if settings.against:
         contenders.comparison = earlier.Comparison(earlier.build(settings.against))
     if settings.rounds is None:

@@ -9,7 +9,6 @@ MOST_US = {"import": 30_000, "df.npartitions": 10, "df['a']": 10, "series + 1": 
 
 def measure_python(settings):
     os.environ["PYTHONPATH"] = str(ROOT / "python")
-    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # compiled once, as what is installed is
     turns = take_turns([script("cdask", "pandas", "python_face", "cdask"),
                         script("Dask", "dask", "python_face", "dask")], settings.rounds)
     rows = []
