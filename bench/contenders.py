@@ -43,7 +43,7 @@ def under_run(contender: Contender) -> Contender:
 
 
 def compile_package(tree: Path) -> None:
-    """As pip has compiled the peers. Otherwise a first query compiles the modules that it needs, and each query is a first one."""
+    """Under PYTHONDONTWRITEBYTECODE, each timed process would compile what it imports. tools/bootstrap.sh compiles the peers."""
     subprocess.run([sys.executable, "-m", "compileall", "-q", tree / "python/cdask"], check=True)
 
 

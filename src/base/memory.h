@@ -94,7 +94,7 @@ static inline bool memory_is_plenty(const struct memory *memory)
     return atomic_load_explicit(&memory->current, memory_order_relaxed) <
            atomic_load_explicit(&memory->budget, memory_order_relaxed) / 4;
 }
-/* What one cache may hold. It cannot spill, so this is a small part of the budget. */
+/* The part of the budget for a cache that cannot spill, such as that of Parquet footers. */
 static inline int64_t memory_cache_allowance(const struct memory *memory)
 {
     return atomic_load_explicit(&memory->budget, memory_order_relaxed) / 64;

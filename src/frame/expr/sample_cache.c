@@ -2,7 +2,7 @@
 
 #include "frame/expr/expression.h"
 
-/* Under any budget, the samples of one query fit. Otherwise they would be drawn again and again. */
+/* A floor for small budgets, so that a query's samples are not drawn again and again. */
 #define NBYTES_MIN (INT64_C(1) << 20)
 
 struct column *sample_cache_get(struct expressions *expressions, struct token token)
