@@ -80,7 +80,7 @@ except ImportError as error:
 try:
     import dask._expr
     import dask.utils
-    from dask._task_spec import Task, convert_legacy_graph
+    from dask._task_spec import Alias, Task, convert_legacy_graph
     from dask.order import order
     from distributed import Security
     from distributed.cluster_dump import write_state
@@ -268,6 +268,16 @@ class Graph:
         found = [key for key in keys if key is not None]
         return found if len(found) == len(self.tasks) else []
 
+    def senders(self) -> set[Any]:
+        """The tasks that send rows into P2P shuffles. One that Dask has fused with others stands behind an alias."""
+        found = set()
+        for barrier in (task for task in self.tasks.values() if isinstance(task, P2PBarrierTask)):
+            for key in barrier.dependencies:
+                while isinstance(alias := self.tasks.get(key), Alias):
+                    key = alias.target
+                found.add(key)
+        return found
+
     def before_shuffles(self, keys: list[Any], senders: set[Any]) -> list[Any]:
         """The first tasks that have nothing to do with P2P shuffles, to which the senders of rows belong."""
         shuffled = set(senders)
@@ -288,7 +298,7 @@ class Graph:
             yield from self.batches()
             return
         keys = self.in_order()
-        senders = {key for task in self.tasks.values() if isinstance(task, P2PBarrierTask) for key in task.dependencies}
+        senders = self.senders()
         if not senders:
             yield from self.parts(keys, batches_of(len(keys)))
         elif early := self.before_shuffles(keys, senders):

@@ -312,25 +312,27 @@ def test_parts(client, tmp_path):
     wait_until_forgotten(client)
 
 
-def mark(block, path):
-    path.touch()
+def mark(block, folder, block_id=None):
+    (folder / str(block_id)).touch()
     return block
 
 
-def test_shuffle_begins_early(client, tmp_path):
-    """What comes before a P2P shuffle runs while the tasks of that are still written: here they wait for it."""
-    path = tmp_path / "begun"
-
+@pytest.mark.parametrize("is_fused", [False, True])
+def test_shuffle_begins_early(client, tmp_path, is_fused):
+    """What comes before a P2P shuffle runs while the tasks of that are still written: here they wait for it.
+    A task that sends rows would fail meanwhile, since the scheduler does not know its barrier yet."""
     def wait_for_first(key, calls=[]):  # noqa: B006
         calls.append(key)
         deadline = time.monotonic() + TIMEOUT
-        while len(calls) > 32 and not path.exists():
-            assert time.monotonic() < deadline, "nothing has run"
+        while len(calls) > 32 and len(list(tmp_path.iterdir())) < (32 if is_fused else 1):
+            assert time.monotonic() < deadline, "too little has run"
             time.sleep(0.01)
 
-    total = da.ones((40, 40), chunks=(1, 40)).map_blocks(mark, path, dtype=float, meta=np.ones((0, 0)))
+    blocks = da.ones((40, 40), chunks=(1, 40)).map_blocks(mark, tmp_path, dtype=float, meta=np.ones((0, 0)))
+    # Dask first concatenates blocks up to the limit, here pairs. It fuses that step with the sender, and leaves an alias.
+    total = blocks.rechunk((40, 1), block_size_limit=blocks[:2].nbytes, method="p2p").sum()
     with dask.annotate(note=wait_for_first):
-        future = client.compute(total.rechunk((40, 1), method="p2p").sum())
+        future = client.compute(total, optimize_graph=is_fused)
     assert future.result(timeout=2 * TIMEOUT) == 1600
     del future
     wait_until_forgotten(client)
