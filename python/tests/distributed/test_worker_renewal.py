@@ -4,6 +4,7 @@ import ctypes
 import fcntl
 import os
 import re
+import signal
 import subprocess
 import sys
 import time
@@ -123,6 +124,34 @@ def test_freeing_an_object_does_not_wait_for_the_gil_for_ever(client, tmp_path, 
     else:
         assert isinstance(future.exception(TIMEOUT), TimeoutError)
     assert client.submit(len, kept).result(TIMEOUT) == 3 and count(tmp_path / "kept") == 1
+
+
+class OutlastsTheGil:
+    """Its finalizer gives up the GIL until a task is about to take that for good, and then needs it again."""
+
+    def __init__(self, stuck):
+        self.stuck = stuck
+
+    def __del__(self):
+        until(lambda: count(self.stuck))
+        time.sleep(0.1)
+
+
+def test_freeing_an_object_does_not_wait_for_a_task_that_has_only_begun(client, tmp_path):
+    dropped = client.submit(OutlastsTheGil, tmp_path / "stuck")
+    wait(dropped, TIMEOUT)
+    pid, key = pid_of(client), dropped.key
+    os.kill(pid, signal.SIGSTOP)  # so that the worker reads both messages at once
+    try:
+        future = client.submit(sleeps_with_the_gil, tmp_path / "stuck")
+        until(lambda: future.key in str(client.processing()))
+        dropped.release()
+        until(lambda: key not in str(client.has_what()))
+    finally:
+        os.kill(pid, signal.SIGCONT)
+    until(lambda: count(tmp_path / "stuck"))
+    future.cancel(interrupt=True)
+    assert client.submit(abs, -1, pure=False).result(TIMEOUT) == 1
 
 
 def test_a_retry_begins_after_the_old_attempt_has_ended(client, tmp_path):

@@ -8,6 +8,8 @@
 #define BRIEF_NS 1000000
 /* Usually the memory is free when the loop goes on, as its decisions about spilling assume. */
 #define PATIENCE_NS 200000000
+/* Beside brief tasks, the loop waits only when so many objects are not freed yet. */
+#define NPENDING_MAX 16
 
 struct release {
     void (*function)(void *self);
@@ -25,6 +27,7 @@ struct releaser {
     pthread_cond_t done;
     struct vector waiting; /* of struct release; under the lock, as all that follows */
     size_t npending;       /* with the one that is being freed */
+    bool is_stalled;       /* the loop has waited in vain for the pending ones */
     bool is_closing;
 };
 
@@ -41,41 +44,52 @@ static void *release_all(void *self)
         pthread_mutex_unlock(&releaser->lock);
         next.function(next.self);
         pthread_mutex_lock(&releaser->lock);
-        if (--releaser->npending == 0)
+        if (--releaser->npending == 0) {
+            releaser->is_stalled = false;
             pthread_cond_signal(&releaser->done);
+        }
     }
     pthread_mutex_unlock(&releaser->lock);
     return NULL;
 }
 
-static bool has_long_run(const struct worker_node *node)
+enum runs { NO_RUNS, BRIEF_RUNS, LONG_RUN };
+
+/* A run that is brief so far, or has not begun, can still take the GIL first and keep it. */
+static enum runs classify_runs(const struct worker_node *node)
 {
+    enum runs found = NO_RUNS;
     uint64_t now_ns = list_is_empty(&node->runs) ? 0 : uv_hrtime();
     LIST_EACH (at, &node->runs) {
         const struct attempt *attempt = LIST_ENTRY(at, struct attempt, link);
         uint64_t begun_ns = attempt->begun_ns;
-        if (begun_ns && begun_ns + BRIEF_NS < now_ns && !attempt->stop.has_ended)
-            return true;
+        if (attempt->stop.has_ended)
+            continue;
+        if (begun_ns && begun_ns + BRIEF_NS < now_ns)
+            return LONG_RUN;
+        found = BRIEF_RUNS;
     }
-    return false;
+    return found;
 }
 
 static bool take_release(void *hook, void (*function)(void *self), void *self)
 {
     struct releaser *releaser = hook;
     struct release release = {function, self};
-    if (!has_long_run(releaser->node) || releaser->holds_gil())
+    enum runs runs = classify_runs(releaser->node);
+    if (runs == NO_RUNS || releaser->holds_gil())
         return false;
     if (!releaser->has_thread)
         releaser->has_thread = thread_start(&releaser->thread, release_all, releaser) == 0;
     const struct timespec until = deadline_after(PATIENCE_NS);
     pthread_mutex_lock(&releaser->lock);
     bool is_taken = releaser->has_thread && vector_append(&releaser->waiting, &release, 1) == DK_OK;
-    bool waits = is_taken && !releaser->npending; /* else the last wait was in vain */
     releaser->npending += is_taken;
     pthread_cond_signal(&releaser->wanted);
-    while (waits && releaser->npending)
-        waits = condition_wait_until(&releaser->done, &releaser->lock, &until) == 0;
+    bool waits = is_taken && (runs == LONG_RUN || releaser->npending >= NPENDING_MAX);
+    while (waits && releaser->npending && !releaser->is_stalled)
+        if (condition_wait_until(&releaser->done, &releaser->lock, &until) != 0)
+            releaser->is_stalled = releaser->npending > 0;
     pthread_mutex_unlock(&releaser->lock);
     return is_taken;
 }

@@ -1,8 +1,8 @@
 /* Frees the interpreter's objects for the loop, while a task may hold the GIL.
  *
  * A loop that waited for the GIL would not hear the scheduler ask for an interrupt of that very
- * task. So another thread frees the object, and the loop waits for it only briefly. That costs two
- * wake-ups, so the loop frees objects itself while it has no task, or only brief ones. */
+ * task. So another thread frees the object, and the loop waits for it only briefly. Waiting costs
+ * two wake-ups, so beside brief tasks the loop goes on. With no task, it frees objects itself. */
 #ifndef NODE_WORKER_RELEASER_H
 #define NODE_WORKER_RELEASER_H
 
