@@ -98,6 +98,11 @@ void host_releaser_set(const struct host_releaser *releaser)
     releaser_of_thread = releaser;
 }
 
+const struct host_releaser *host_releaser_get(void)
+{
+    return releaser_of_thread;
+}
+
 void host_release(void (*release)(void *self), void *self)
 {
     const struct host_releaser *releaser = releaser_of_thread;

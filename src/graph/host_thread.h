@@ -27,6 +27,7 @@ struct host_releaser {
 
 /* For the calling thread; NULL: none.   Ownership: borrows it until the next call. */
 void host_releaser_set(const struct host_releaser *releaser);
+const struct host_releaser *host_releaser_get(void);
 /* Calls `release`, or has the thread's releaser call it. */
 void host_release(void (*release)(void *self), void *self);
 

@@ -133,25 +133,27 @@ class OutlastsTheGil:
         self.stuck = stuck
 
     def __del__(self):
-        until(lambda: count(self.stuck))
+        while not count(self.stuck):
+            time.sleep(0.02)
         time.sleep(0.1)
 
 
-def test_freeing_an_object_does_not_wait_for_a_task_that_has_only_begun(client, tmp_path):
-    dropped = client.submit(OutlastsTheGil, tmp_path / "stuck")
-    wait(dropped, TIMEOUT)
-    pid, key = pid_of(client), dropped.key
-    os.kill(pid, signal.SIGSTOP)  # so that the worker reads both messages at once
-    try:
-        future = client.submit(sleeps_with_the_gil, tmp_path / "stuck")
-        until(lambda: future.key in str(client.processing()))
-        dropped.release()
-        until(lambda: key not in str(client.has_what()))
-    finally:
-        os.kill(pid, signal.SIGCONT)
-    until(lambda: count(tmp_path / "stuck"))
-    future.cancel(interrupt=True)
-    assert client.submit(abs, -1, pure=False).result(TIMEOUT) == 1
+def test_freeing_an_object_does_not_wait_for_a_task_that_has_only_begun(tmp_path):
+    with Client(threads_per_worker=2, interrupt_grace=0.3, **ONE) as client:
+        dropped = client.submit(OutlastsTheGil, tmp_path / "stuck")
+        wait(dropped, TIMEOUT)
+        pid, key = pid_of(client), dropped.key
+        os.kill(pid, signal.SIGSTOP)  # so that the worker reads both messages at once
+        try:
+            future = client.submit(sleeps_with_the_gil, tmp_path / "stuck")
+            until(lambda: future.key in str(client.processing()))
+            dropped.release()
+            until(lambda: key not in str(client.has_what()))
+        finally:
+            os.kill(pid, signal.SIGCONT)
+        until(lambda: count(tmp_path / "stuck"))
+        future.cancel(interrupt=True)
+        assert client.submit(abs, -1, pure=False).result(TIMEOUT) == 1
 
 
 def test_a_retry_begins_after_the_old_attempt_has_ended(client, tmp_path):

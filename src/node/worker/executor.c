@@ -37,7 +37,8 @@ struct executor {
     bool was_brief;            /* the last job */
     bool is_lent;              /* the loop waits, and the threads report finished jobs themselves */
     bool has_borrower;         /* one of them does, and owns all that is the loop's */
-    struct loop_call *errand;  /* of the borrower, for the loop's own thread; NULL: none */
+    const struct host_releaser *releaser; /* of the loop, and so of its borrower */
+    struct loop_call *errand; /* of the borrower, for the loop's own thread; NULL: none */
     bool is_closing;
     sigset_t signals; /* blocked in its threads, as in the one that made it */
     uv_async_t wake;
@@ -130,7 +131,9 @@ static void borrow_loop(struct executor *executor)
     while (executor->is_lent && !list_is_empty(&executor->finished)) {
         move_all(&executor->finished, &jobs);
         pthread_mutex_unlock(&executor->lock);
+        host_releaser_set(executor->releaser);
         tell(executor, &jobs);
+        host_releaser_set(NULL);
         pthread_mutex_lock(&executor->lock);
     }
     uint32_t nwanted = take_submitted(executor);
@@ -162,6 +165,7 @@ static bool begin_loan(struct executor *executor)
                    !list_is_empty(&executor->waiting) && list_is_empty(&executor->calls) &&
                    list_is_empty(&executor->leaving);
     executor->is_lent = is_lent;
+    executor->releaser = host_releaser_get();
     executor->was_brief &= !is_lent; /* until a job shows that the threads are not held up */
     pthread_mutex_unlock(&executor->lock);
     return is_lent;

@@ -6,7 +6,7 @@
 #include "platform/waiting.h"
 
 #define BRIEF_NS 1000000
-/* Usually the memory is free when the loop goes on, as its decisions about spilling assume. */
+/* How long the loop waits for objects to be freed. */
 #define PATIENCE_NS 200000000
 /* Beside brief tasks, the loop waits only when so many objects are not freed yet. */
 #define NPENDING_MAX 16
@@ -46,7 +46,7 @@ static void *release_all(void *self)
         pthread_mutex_lock(&releaser->lock);
         if (--releaser->npending == 0) {
             releaser->is_stalled = false;
-            pthread_cond_signal(&releaser->done);
+            pthread_cond_broadcast(&releaser->done);
         }
     }
     pthread_mutex_unlock(&releaser->lock);
@@ -72,6 +72,25 @@ static enum runs classify_runs(const struct worker_node *node)
     return found;
 }
 
+/* With the lock held. */
+static void await_pending(struct releaser *releaser)
+{
+    const struct timespec until = deadline_after(PATIENCE_NS);
+    while (releaser->npending && !releaser->is_stalled)
+        if (condition_wait_until(&releaser->done, &releaser->lock, &until) != 0)
+            releaser->is_stalled = releaser->npending > 0;
+}
+
+void releaser_wait(const struct worker_node *node)
+{
+    struct releaser *releaser = node->releaser;
+    if (!releaser)
+        return;
+    pthread_mutex_lock(&releaser->lock);
+    await_pending(releaser);
+    pthread_mutex_unlock(&releaser->lock);
+}
+
 static bool take_release(void *hook, void (*function)(void *self), void *self)
 {
     struct releaser *releaser = hook;
@@ -81,15 +100,12 @@ static bool take_release(void *hook, void (*function)(void *self), void *self)
         return false;
     if (!releaser->has_thread)
         releaser->has_thread = thread_start(&releaser->thread, release_all, releaser) == 0;
-    const struct timespec until = deadline_after(PATIENCE_NS);
     pthread_mutex_lock(&releaser->lock);
     bool is_taken = releaser->has_thread && vector_append(&releaser->waiting, &release, 1) == DK_OK;
     releaser->npending += is_taken;
     pthread_cond_signal(&releaser->wanted);
-    bool waits = is_taken && (runs == LONG_RUN || releaser->npending >= NPENDING_MAX);
-    while (waits && releaser->npending && !releaser->is_stalled)
-        if (condition_wait_until(&releaser->done, &releaser->lock, &until) != 0)
-            releaser->is_stalled = releaser->npending > 0;
+    if (runs == LONG_RUN || releaser->npending >= NPENDING_MAX)
+        await_pending(releaser);
     pthread_mutex_unlock(&releaser->lock);
     return is_taken;
 }
@@ -117,6 +133,7 @@ void releaser_free(struct worker_node *node)
     if (!releaser)
         return;
     host_releaser_set(NULL);
+    node->releaser = NULL;
     pthread_mutex_lock(&releaser->lock);
     releaser->is_closing = true;
     pthread_cond_signal(&releaser->wanted);

@@ -11,6 +11,8 @@
 /* For the calling thread, which is the loop's. `holds_gil` is about its own caller.
  * Errors: DK_ENOMEM. */
 dk_status releaser_open(struct worker_node *node, int (*holds_gil)(void)) DK_NODISCARD;
+/* Before memory is measured.   Blocks: until all is freed, but only briefly. */
+void releaser_wait(const struct worker_node *node);
 /* After the tasks have ended. Blocks: until all is freed. */
 void releaser_free(struct worker_node *node);
 

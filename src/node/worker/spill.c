@@ -10,6 +10,7 @@
 #include "node/worker/attempt.h"
 #include "node/worker/deadlock.h"
 #include "node/worker/eviction.h"
+#include "node/worker/releaser.h"
 #include "node/worker/renewal.h"
 #include "payload/value.h"
 #include "platform/unused_memory.h"
@@ -215,6 +216,7 @@ void worker_count_use(struct worker_node *node, const struct content *content)
 
 int64_t worker_process_nbytes(const struct worker_node *node)
 {
+    releaser_wait(node);
     return process_memory_nbytes(0) - node->options.inherited_nbytes;
 }
 
