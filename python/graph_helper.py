@@ -379,21 +379,24 @@ class Building(threading.Thread):
         threading.Thread(target=building.interrupt, daemon=True).start()
 
     def interrupt(self) -> None:
-        """Not while it imports: half a package would stay in the process, and no later graph could use it."""
+        """Not while it imports: half a package would stay in the process, and no later graph could use it. Nor inside
+        Python's warnings, whose lock would stay taken."""
         while True:
             with self.lock:
                 if not self.may_stop:
                     return
-                if not self.is_importing():
+                if self.is_safe_to_interrupt():
                     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.ident or 0), ctypes.py_object(Abandoned))
                     return
             time.sleep(0.01)
 
-    def is_importing(self) -> bool:
+    def is_safe_to_interrupt(self) -> bool:
         frame = sys._current_frames().get(self.ident or 0)
+        if frame and frame.f_globals.get("__name__") in ("warnings", "_py_warnings"):
+            return False
         while frame and not frame.f_code.co_filename.startswith("<frozen importlib"):
             frame = frame.f_back
-        return frame is not None
+        return frame is None
 
     @classmethod
     def is_any(cls) -> bool:

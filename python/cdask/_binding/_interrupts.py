@@ -29,6 +29,7 @@ FIRST_PAUSE_S, LONGEST_PAUSE_S = 0.001, 0.02
 PLACE_NBYTES = 590  # that the library keeps
 CALL_BACK = ("pandas", "numpy", "dask")  # packages to which cdask gives its wrappers of users' functions
 IMPORTER = "<frozen importlib._bootstrap"
+WARNINGS = ("warnings", "_py_warnings")  # since 3.14 they take a lock in Python code, which an exception would leave taken
 
 _set_exception = ctypes.PYFUNCTYPE(ctypes.c_int, ctypes.c_ulong, ctypes.py_object)(
     ("PyThreadState_SetAsyncExc", ctypes.pythonapi))
@@ -158,6 +159,8 @@ def _runs_users_code(frames: list[FrameType]) -> bool:
     if any(frame.f_code is forwarding.__code__ for frame in inner) or not _is_inside(frames[len(inner)], interruptible):
         return False
     if not inner or _is_ours(inner[0]) or any(frame.f_code.co_filename.startswith(IMPORTER) for frame in inner):
+        return False
+    if _package_of(inner[0]) in WARNINGS:
         return False
     callers = itertools.dropwhile(lambda frame: not _is_ours(frame), inner)
     return all(_is_ours(frame) or _package_of(frame) in CALL_BACK for frame in callers)

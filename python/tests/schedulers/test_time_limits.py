@@ -14,6 +14,7 @@ import warnings
 
 import pandas as pd
 import pytest
+from silent_programs import run
 
 import cdask
 import cdask.dataframe as dd
@@ -206,6 +207,24 @@ def test_a_function_that_catches_the_interrupt_still_fails(scheduler):
 
     with pytest.raises(TimeoutError, match="time limit"):
         limited(catches).compute(scheduler=scheduler)
+
+
+def test_interrupts_leave_warnings_usable_in_other_threads():
+    """Since 3.14 Python has a lock for them, which most calls of pandas take. Some of these interrupts come while it does."""
+    assert run("""
+import contextlib, os, threading, warnings, cdask
+def task():
+    while True:
+        warnings.resetwarnings()
+        sum(range(50))
+for _ in range(100):
+    with cdask.annotate(time_limit="5ms"), contextlib.suppress(TimeoutError):
+        cdask.delayed(task)().compute(scheduler="sync")
+other = threading.Thread(target=warnings.resetwarnings)
+other.start()
+other.join(60)
+os._exit(4 if other.is_alive() else 3)
+""") == 3
 
 
 def test_an_interrupt_never_reaches_the_next_task():

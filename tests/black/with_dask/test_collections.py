@@ -1,9 +1,11 @@
 """Programs of Dask's collections, as people write them, on cdask's scheduler with two of Dask's workers."""
+import functools
 import operator
 import os
 import signal
 import sys
 import time
+import warnings
 
 import dask
 import dask.array as da
@@ -397,6 +399,16 @@ def import_halves(key):
     return halves.first.value
 
 
+def give_up_once_begun(client, function, begun):
+    future = client.compute(annotated(function))
+    deadline = time.monotonic() + TIMEOUT
+    while not begun.exists():
+        assert time.monotonic() < deadline and future.status == "pending", future.exception(timeout=1)
+        time.sleep(0.01)
+    future.release()
+    client.sync(client.scheduler.identity)  # it says so a little later than what it submits next
+
+
 def test_given_up_while_it_imports(client, tmp_path):
     """What it imports is there for other graphs, not half of it."""
     package = tmp_path / "halves"
@@ -407,14 +419,22 @@ def test_given_up_while_it_imports(client, tmp_path):
                                          f"pathlib.Path({str(tmp_path / 'begun')!r}).touch()\n"
                                          "for _ in range(100):\n    time.sleep(0.01)\nfrom . import second\n")
     client.run_on_scheduler(find_modules, str(tmp_path))
-    future = client.compute(annotated(import_halves))
-    deadline = time.monotonic() + TIMEOUT
-    while not (tmp_path / "begun").exists():
-        assert time.monotonic() < deadline and future.status == "pending", future.exception()
-        time.sleep(0.01)
-    future.release()
-    client.sync(client.scheduler.identity)  # it says so a little later than what it submits next
+    give_up_once_begun(client, import_halves, tmp_path / "begun")
     assert annotated(import_halves).compute() == 2
+
+
+def filter_for_ever(begun, key):
+    warnings.simplefilter("ignore", BytesWarning)
+    begun.touch()
+    while True:
+        warnings.simplefilter("ignore", BytesWarning)
+        sum(range(50))
+
+
+def test_given_up_inside_warnings(client, tmp_path):
+    """Since 3.14 Python has a lock for them, which the next graph needs. Some of these graphs are given up while it takes that."""
+    for begun in (tmp_path / str(i) for i in range(30)):
+        give_up_once_begun(client, functools.partial(filter_for_ever, begun), begun)
 
 
 @pytest.mark.parametrize("options, message", [
