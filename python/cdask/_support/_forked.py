@@ -1,5 +1,7 @@
 """Tells whether this process is the program's own, or one that the library has forked, and prepares the latter."""
+import _warnings
 import contextlib
+import logging  # noqa: F401  (for the order of the hooks in _guard_warnings())
 import os
 import sys
 import threading
@@ -54,6 +56,21 @@ def _forget_unfinished_imports() -> None:
                 del sys.modules[name]
 
 
+def _guard_warnings() -> None:
+    """Since 3.14 Python's warnings have a lock, which most calls of pandas take. A child cannot reset it, so a fork waits for it,
+    as it does for that of logging. Hooks run in reverse, and so take the locks in the order that threads do: those of guarded(),
+    under which pandas may be called, then this one, and then that of logging, which may show a warning."""
+    internals = vars(_warnings)  # no public function reaches the lock
+
+    def release() -> None:
+        with contextlib.suppress(RuntimeError):  # in case Python has reset it
+            internals["_release_lock"]()
+
+    if "_acquire_lock" in internals:
+        os.register_at_fork(before=internals["_acquire_lock"], after_in_parent=internals["_release_lock"], after_in_child=release)
+
+
+_guard_warnings()
 os.register_at_fork(after_in_child=_forget_unfinished_imports)
 os.register_at_fork(before=_prepare_child, after_in_child=_begin_child)
 

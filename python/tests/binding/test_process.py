@@ -188,6 +188,37 @@ assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == 3
 """) == 0
 
 
+@pytest.mark.parametrize("forks", ["by_itself", "by_computing"])
+def test_fork_during_a_warning(forks):
+    """Since 3.14 Python has a lock meanwhile, which pandas needs in most calls. Whoever shows the warning may be logging it."""
+    assert run(f"""
+import os, signal, sys, threading, warnings
+import cdask
+import logging
+def show(*warning):
+    is_showing.set()
+    is_forking.wait()
+    logging.getLogger("py.warnings")
+def use_warnings():
+    signal.alarm(60)
+    with warnings.catch_warnings():
+        return 3
+def by_itself():
+    if not (child := os.fork()):
+        os._exit(use_warnings())
+    return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+by_computing = lambda: cdask.delayed(use_warnings)().compute(scheduler="processes")
+assert by_computing() == 3  # with its imports, which may need that lock
+is_showing, is_forking = threading.Event(), threading.Event()
+os.register_at_fork(before=is_forking.set)
+warnings.showwarning = show
+warnings.simplefilter("always", UserWarning)
+sys.setswitchinterval(100)  # with a GIL, the thread now goes on only if the fork waits
+threading.Thread(target=warnings.warn, args=["beware"]).start()
+assert is_showing.wait(60) and {forks}() == 3
+""") == 0
+
+
 @pytest.mark.slow
 def test_fork_beside_threads():
     """Whatever other threads compute and build, children find the library free."""
