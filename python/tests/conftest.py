@@ -36,6 +36,23 @@ def pytest_itemcollected(item):
         item.add_marker("outside")
 
 
+@pytest.fixture(autouse=True, scope="session")
+def expressions_without_race():
+    """Dask sees an equal expression in a weak dictionary and then fetches it. If Dask's scheduler runs in a thread of this process,
+    the client can drop that expression in between. A second attempt no longer sees it."""
+    from dask._expr import SingletonExpr
+
+    create = SingletonExpr.__new__
+
+    def new(cls, *args, **kwargs):
+        try:
+            return create(cls, *args, **kwargs)
+        except KeyError:
+            return create(cls, *args, **kwargs)
+
+    SingletonExpr.__new__ = staticmethod(new)
+
+
 @pytest.fixture(autouse=True, scope="module")
 def environment_as_it_was():
     """Dask's nanny sets PYTHONHASHSEED and more in this process, and the programs of later files would inherit them."""
