@@ -72,10 +72,10 @@ def turn_options(turn: int | None) -> list[str]:
 
 
 def rest_steps(turn: int | None = None) -> Steps:
-    """What `make check-all` adds. The longest steps of each kind come first. In a turn, long tests run a quarter of their cases,
-    and the two environments of the wheel divide the test files between them."""
+    """What `make check-all` adds. The longest steps of each kind come first. A turn has a quarter of the cases of long
+    tests, of the failing allocations, and of the files in each environment of the wheel."""
     oldest, *_, newest = environments.ENVIRONMENTS
-    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", half=None if turn is None else turn + i)
+    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", turn=None if turn is None else turn + 2 * i)
               for i, name in enumerate((oldest, newest))}
     # pip keeps only one processor busy, so tests run beside it. The fuzzers' short parts fill the lanes while the last tests end.
     installation: Named = {"wheel environments": [partial(install_wheel, oldest, newest)]}
@@ -87,8 +87,8 @@ def rest_steps(turn: int | None = None) -> Steps:
                          "build thread sanitizer": [partial(build, "tsan", "threads_tests")],
                          "build fuzzers": [partial(build, "fuzz")]},
         installation | tests_of_the_tree("--part=rest", *turn_options(turn)) | wheels | fuzzers,
-        {"failing allocations": c_tests.failing_allocations("release"),
-         "unit tests, address sanitizer": c_tests.failing_allocations("asan", every=11) + c_tests.unit_tests_by_layer("asan"),
+        {"failing allocations": c_tests.failing_allocations("release", turn=turn),
+         "unit tests, address sanitizer": c_tests.failing_allocations("asan", 11, turn) + c_tests.unit_tests_by_layer("asan"),
          "Python, address sanitizer": sanitized_tests("--every=20", f"--first={turn or 0}"),
          "unit tests, thread sanitizer": [partial(c_tests.unit_tests, "tsan", "-L", "threads")],
          "simulated clusters": [c_tests.simulate],
@@ -195,7 +195,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--strict", action="store_true", help="a skipped test fails unless tests/skips.txt lists its reason")
     parser.add_argument("--suite", choices=[*suites, *with_turns, *with_own_words], default="all")
-    parser.add_argument("--turn", type=int, help="`all` and `rest` run only this quarter of the cases in tests/sweeps.txt")
+    parser.add_argument("--turn", type=int, help="`all` and `rest` run only this quarter of the longest work (tests/README.md)")
     for suite in "quick", "matrix":
         parser.add_argument(f"--{suite}", dest="suite", action="store_const", const=suite, help=f"short for --suite {suite}")
     parser.add_argument("only", nargs="*", help="words in the names of steps, environments or test files, with commas")
@@ -222,7 +222,7 @@ def main() -> int:
     for name, count in checks.left_out().items():
         print(f"{count:6} left out: {name}")
     if arguments.turn is not None:
-        print("Each environment of the wheel also left out half of the test files, but none of commits or lost rows.")
+        print("Failing allocations and the files of the wheel's tests also took turns, but not those of commits or lost rows.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{outcome.passed} passed, {outcome.failed} failed")
     return int(outcome.failed > 0)

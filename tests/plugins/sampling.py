@@ -39,14 +39,16 @@ def function_of(item):
 
 
 def out_of_turn(config, items):
-    """Each function keeps a case in every turn. The cases are shuffled, so that no turn has only one value of a parameter."""
+    """The cases are shuffled, so that no turn has only one value of a parameter. Functions begin at different turns, so that
+    those with few cases do not all run in the same."""
     turn = config.getoption("--turn")
     if turn is None:
         return set()
     sweeps = {line: [] for line in (config.rootpath / "tests/sweeps.txt").read_text().splitlines()}
     for item in sorted(items, key=lambda item: zlib.crc32(item.name.encode())):
         sweeps.get(function_of(item), []).append(item)
-    return {item for cases in sweeps.values() for i, item in enumerate(cases) if (i - turn) % min(NTURNS, len(cases))}
+    return {item for name, cases in sweeps.items() for i, item in enumerate(cases, zlib.crc32(name.encode()))
+            if (i - turn) % NTURNS}
 
 
 def first_cases(items, stride):

@@ -5,12 +5,14 @@ import os
 import re
 import tempfile
 from functools import partial
+from pathlib import Path
 from xml.etree import ElementTree
 
 import out_of_memory
 from layers import ROOT
 
 from .outcome import BUILD, RESULTS, Outcome, Part, Skip, files, one_test, run, total, verdict
+from .topics import NTURNS, SCENARIOS_WITHOUT_TURNS
 
 FUZZ_SECONDS = 9  # of which half are its own, as other tests run at the same time
 # Unit tests without a sanitizer run against what people install, so that no tree is compiled for them alone.
@@ -52,10 +54,14 @@ def unit_tests_by_layer(preset: str) -> list[Part]:
     return [partial(unit_tests, preset, "-R", f"^test_{name}_", "-E", "_api_out_of_memory_") for name in folders]
 
 
-def failing_allocations(preset: str, every: int = 1) -> list[Part]:
-    """The scenarios that fail each allocation, or every Nth, take minutes, and have a part each."""
-    names = [source.stem.replace("test_", "test_api_", 1) for source in files("tests/unit/api/test_out_of_memory_*.c")]
-    return [partial(unit_tests, preset, "-R", f"^{name}$", CDASK_FAIL_EVERY=str(every)) for name in names]
+def failing_allocations(preset: str, every: int = 1, turn: int | None = None) -> list[Part]:
+    """The scenarios that fail each allocation, or every Nth, take minutes, and have a part each. A turn fails a quarter."""
+    def part(source: Path) -> Part:
+        stride = every if turn is None or source in SCENARIOS_WITHOUT_TURNS else every * NTURNS
+        return partial(unit_tests, preset, "-R", f"^{source.stem.replace('test_', 'test_api_', 1)}$",
+                       CDASK_FAIL_EVERY=str(stride), CDASK_FAIL_TURN=str((turn or 0) * every))
+
+    return [part(source) for source in files("tests/unit/api/test_out_of_memory_*.c")]
 
 
 def check_out_of_memory() -> Outcome:

@@ -18,7 +18,7 @@ import interpreters
 from layers import ROOT
 
 from .outcome import BUILD, PYTHON, RESULTS, Outcome, Part, Skip, files, say
-from .topics import OF_THE_CHECKOUT, WITHOUT_TURNS
+from .topics import NTURNS, OF_THE_CHECKOUT, WITHOUT_TURNS
 
 TEST_SECONDS = 300  # a test that takes longer hangs: it fails by name, and the others go on
 EVENT = "\x1e"  # begins the lines of tests/plugins/events.py
@@ -144,11 +144,11 @@ def run_on_wheel(environment: str, tests: Sequence[Path], *options: str) -> Outc
     return run_pytest(tests, *options, setting=setting)
 
 
-def tests_of_the_wheel(environment: str, *options: str, half: int | None = None) -> list[Part]:
-    """With `half`, only the even or the odd batches, and the files that take no turns."""
+def tests_of_the_wheel(environment: str, *options: str, turn: int | None = None) -> list[Part]:
+    """In a turn, only a quarter of the batches, and the files that take no turns."""
     paths = [path for folder in FOLDERS.values() if folder.startswith("python/")
              for path in files_of(folder) if path.stem not in OF_THE_CHECKOUT]
     in_turn = batches([path for path in paths if path not in WITHOUT_TURNS], neighbours=40)
-    chosen = in_turn if half is None else in_turn[half % 2::2]
+    chosen = in_turn if turn is None else in_turn[turn % NTURNS::NTURNS]
     return [partial(run_on_wheel, environment, batch, *options)
             for batch in [*chosen, [path for path in paths if path in WITHOUT_TURNS]]]

@@ -5,6 +5,8 @@ from pathlib import Path
 
 from .outcome import files
 
+NTURNS = 4  # as in tests/plugins/sampling.py
+
 
 def found(patterns: list[str]) -> list[Path]:
     """A pattern that finds no file is an error, since its step would lose tests without a word."""
@@ -34,3 +36,5 @@ OTHER_IO = [*inside("python/tests/io", "remote sql"), *DURABILITY]
 WITHOUT_TURNS = [*DURABILITY, *named("python/tests", """changing_keys divisions_for_dask nullable_pushdown reported s3_commit
                  s3_faults s3_recovery s3_takeover sql_writing table_commits table_edges table_handles table_versions
                  zarr_grid""")]
+SCENARIOS_WITHOUT_TURNS = found([f"tests/unit/api/test_out_of_memory_{name}.c"
+                                 for name in ("commits", "lakehouse", "resumed_writes", "snapshots")])

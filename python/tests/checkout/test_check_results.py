@@ -3,6 +3,7 @@ import os
 import re
 import subprocess
 import sys
+from collections import Counter
 
 import check
 import pytest
@@ -39,15 +40,17 @@ def test_sample_and_rest_have_each_test_once(tmp_path):
     assert sorted(main + rest) == sorted(whole) and len(whole) == 56
 
 
-def test_four_turns_run_every_case_and_each_runs_every_function(tmp_path):
+def test_four_turns_run_each_listed_case_once_and_the_others_every_time(tmp_path):
     cases = "@pytest.mark.parametrize('x', range({}))\ndef test_{}(x): pass\n"
-    source = cases.format(1, "sampled") + cases.format(12, "long") + cases.format(3, "few") + cases.format(5, "unlisted")
+    listed = {"long": 12, "few": 3, **dict.fromkeys("abcdef", 1)}
+    source = "".join(cases.format(count, name) for name, count in {"sampled": 1, **listed, "unlisted": 5}.items())
     (tmp_path / "tests").mkdir()
-    (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\ntest_made.py::test_few\n")
+    (tmp_path / "tests/sweeps.txt").write_text("".join(f"test_made.py::test_{name}\n" for name in listed))
     turns = [results(tmp_path, source, f"--turn={turn}")[1] for turn in range(7, 11)]
     for names in turns:
-        assert [name.partition("[")[0] for name in names[1:]] == ["test_long"] * 3 + ["test_few"] + ["test_unlisted"] * 5
-    assert len(set().union(*turns)) == 21
+        counts = Counter(name.partition("[")[0].removeprefix("test_") for name in names)
+        assert (counts["long"], counts["unlisted"]) == (3, 5) and sum(counts[name] for name in "abcdef") < 6
+    assert Counter(Counter(name for names in turns for name in names).values()) == {1: sum(listed.values()), 4: 6}
 
 
 def test_every_turn_has_the_sample(tmp_path):
@@ -85,17 +88,29 @@ def test_cases_that_are_left_out_are_counted(tmp_path, options, counts):
     assert (outcome.passed, outcome.left_out) == counts
 
 
-def test_environments_of_the_wheel_swap_their_files_each_turn():
-    def files(name, turn):
-        return sorted(path for part in check.all_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])
+def test_four_turns_run_every_file_in_each_environment_of_the_wheel():
+    def files(name, *turns):
+        return sorted(path for turn in turns for part in check.all_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])
 
-    in_both = [path for path in WITHOUT_TURNS if path.is_relative_to(ROOT / "python/tests")]
-    assert in_both and sorted(files("oldest", 0) + files("newest", 0)) == sorted(files("oldest", None) + in_both)
-    assert files("oldest", 1) == files("newest", 0) and files("newest", 1) == files("oldest", 0)
+    in_all = [path for path in WITHOUT_TURNS if path.is_relative_to(ROOT / "python/tests")]
+    assert in_all and files("oldest", 5, 6, 7, 8) == files("newest", 5, 6, 7, 8) == sorted(files("oldest", None) + 3 * in_all)
+    assert set(files("oldest", 5)) & set(files("newest", 5)) == set(in_all)
+
+
+@pytest.mark.parametrize(("step", "every"), [("failing allocations", 1), ("unit tests, address sanitizer", 11)])
+def test_turns_divide_the_failing_allocations_but_not_those_of_commits(step, every):
+    def failed(turn, scenario="joins"):
+        [variables] = [part.keywords for part in check.all_steps(turn).computing[step] if part.args[2].endswith(f"y_{scenario}$")]
+        stride = int(variables["CDASK_FAIL_EVERY"])
+        return range(int(variables["CDASK_FAIL_TURN"]) % stride, 1000, stride)
+
+    assert sorted(number for turn in range(5, 9) for number in failed(turn)) == [*failed(None)] == [*range(0, 1000, every)]
+    assert failed(5, "commits") == failed(None)
 
 
 def sweeps():
-    return [line.split("::") for line in (ROOT / "tests/sweeps.txt").read_text().splitlines() if not line.startswith("#")]
+    return [(line.partition("::")[0], line.rpartition("::")[2])
+            for line in (ROOT / "tests/sweeps.txt").read_text().splitlines() if not line.startswith("#")]
 
 
 def test_sweeps_name_functions_that_exist():

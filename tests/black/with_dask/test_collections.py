@@ -432,7 +432,7 @@ def filter_for_ever(begun, key):
 
 
 def test_given_up_inside_warnings(client, tmp_path):
-    """Since 3.14 Python has a lock for them, which the next graph needs. Some of these graphs are given up while it takes that."""
+    """Since 3.14 Python has a lock for them, which the next graph needs. Some of these are given up while it takes that."""
     for begun in (tmp_path / str(i) for i in range(30)):
         give_up_once_begun(client, functools.partial(filter_for_ever, begun), begun)
 

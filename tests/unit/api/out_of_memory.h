@@ -92,11 +92,14 @@ static inline long long failure_stride(void)
     return stride > 1 ? stride : 1;
 }
 
-/* Each sweep starts one allocation later, so that sweeps of the same code fail different ones. */
+/* Each sweep starts one allocation later, so that sweeps of the same code fail different ones. So
+ * does each CDASK_FAIL_TURN. */
 static inline long long first_to_fail(void)
 {
     static long long nsweeps;
-    return runs_once() ? LLONG_MAX / 2 : 1 + nsweeps++ % failure_stride();
+    const char *turn = getenv("CDASK_FAIL_TURN");
+    long long shift = turn ? llabs(strtoll(turn, NULL, 10)) : 0;
+    return runs_once() ? LLONG_MAX / 2 : 1 + (shift + nsweeps++) % failure_stride();
 }
 
 /* Each allocation alone, those of opening the context too. */
