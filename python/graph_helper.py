@@ -16,6 +16,7 @@ import gc
 import importlib
 import inspect
 import io
+import itertools
 import operator
 import os
 import re
@@ -311,6 +312,16 @@ class Abandoned(SystemExit):
     """Nobody waits for the graph any longer. A thread may end with it without a word."""
 
 
+def is_safe_to_interrupt(frame: types.FrameType | None) -> bool:
+    """Not while it imports: half a package would stay in the process, and no later graph could use it. Nor inside Python's
+    warnings, whose lock would stay taken."""
+    if frame and frame.f_globals.get("__name__") in ("warnings", "_py_warnings"):
+        return False
+    while frame and not frame.f_code.co_filename.startswith("<frozen importlib"):
+        frame = frame.f_back
+    return frame is None
+
+
 class Building(threading.Thread):
     """Of one graph, beside others."""
 
@@ -379,24 +390,20 @@ class Building(threading.Thread):
         threading.Thread(target=building.interrupt, daemon=True).start()
 
     def interrupt(self) -> None:
-        """Not while it imports: half a package would stay in the process, and no later graph could use it. Nor inside
-        Python's warnings, whose lock would stay taken."""
         while True:
             with self.lock:
                 if not self.may_stop:
                     return
-                if self.is_safe_to_interrupt():
-                    ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.ident or 0), ctypes.py_object(Abandoned))
+                frame = sys._current_frames().get(self.ident or 0)
+                if is_safe_to_interrupt(frame) and self.raise_if_still_in(frame):
                     return
             time.sleep(0.01)
 
-    def is_safe_to_interrupt(self) -> bool:
-        frame = sys._current_frames().get(self.ident or 0)
-        if frame and frame.f_globals.get("__name__") in ("warnings", "_py_warnings"):
-            return False
-        while frame and not frame.f_code.co_filename.startswith("<frozen importlib"):
-            frame = frame.f_back
-        return frame is None
+    def raise_if_still_in(self, frame: types.FrameType | None) -> bool:
+        """Only iterators of C run between the look and the raise, so the thread cannot get the GIL and move on."""
+        arguments = ctypes.c_ulong(self.ident or 0), ctypes.py_object(Abandoned)
+        is_same = map(operator.is_, [frame], map(dict.get, iter(sys._current_frames, None), [self.ident or 0]))
+        return any(itertools.starmap(ctypes.pythonapi.PyThreadState_SetAsyncExc, itertools.compress([arguments], is_same)))
 
     @classmethod
     def is_any(cls) -> bool:
