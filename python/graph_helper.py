@@ -400,7 +400,10 @@ class Building(threading.Thread):
             time.sleep(0.01)
 
     def raise_if_still_in(self, frame: types.FrameType | None) -> bool:
-        """Only iterators of C run between the look and the raise, so the thread cannot get the GIL and move on."""
+        """Only iterators of C run between the look and the raise, so the thread cannot get the GIL and move on.
+
+        cdask/_binding/_interrupts.py does the same, but this Python may lack cdask.
+        """
         arguments = ctypes.c_ulong(self.ident or 0), ctypes.py_object(Abandoned)
         is_same = map(operator.is_, [frame], map(dict.get, iter(sys._current_frames, None), [self.ident or 0]))
         return any(itertools.starmap(ctypes.pythonapi.PyThreadState_SetAsyncExc, itertools.compress([arguments], is_same)))
