@@ -84,7 +84,7 @@ def features(results: Results) -> str:
         times = [(found := medians(results["features"], "seconds", name))["cdask"] / found["Polars"] for name in names]
         return [title, str(len(times)), f"{geometric_mean(times):.2f}", f"{max(times):.2f}"]
 
-    return markdown_table([f"cdask / Polars, commit {results.get('commit', '')}", "queries", "time", "time, worst query"],
+    return markdown_table(["cdask / Polars", "queries", "time", "time, worst query"],
                           [*(row(kind, names.split()) for kind, names in FEATURE_KINDS.items()), row("all", FEATURE_QUERIES)])
 
 

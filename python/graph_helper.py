@@ -402,7 +402,7 @@ class Building(threading.Thread):
     def raise_if_still_in(self, frame: types.FrameType | None) -> bool:
         """Only iterators of C run between the look and the raise, so the thread cannot get the GIL and move on.
 
-        cdask/_binding/_interrupts.py does the same, but this Python may lack cdask.
+        This repeats cdask/_binding/_interrupts.py, since this Python may lack cdask.
         """
         arguments = ctypes.c_ulong(self.ident or 0), ctypes.py_object(Abandoned)
         is_same = map(operator.is_, [frame], map(dict.get, iter(sys._current_frames, None), [self.ident or 0]))

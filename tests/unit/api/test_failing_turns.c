@@ -11,7 +11,7 @@ static void test_a_turn_moves_the_first_allocation_that_fails(void **state)
     assert_int_equal(first_to_fail(), 5);
 
     assert_int_equal(setenv("CDASK_FAIL_TURN", "3965", 1), 0);
-    assert_int_equal(first_to_fail(), 8);
+    assert_int_equal(first_to_fail(), 8); /* the third sweep */
 }
 
 int main(void)
