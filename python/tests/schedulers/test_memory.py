@@ -179,6 +179,7 @@ def test_results_are_given_back(df):
     assert held()[:2] == before
 
 
+@pytest.mark.usefixtures("df")  # the context keeps one block from its first frame on
 def test_frames_are_forgotten():
     """What a frame holds goes with the last object that needs it."""
     before = held()[:2]
