@@ -47,11 +47,11 @@ def start_new(words, cwd, env):
 
 
 class Process:
-    """A process whose output is read as it comes."""
+    """A process whose output is read as it comes. A forked Python begins with the memory of Dask's modules."""
 
-    def __init__(self, *words, cwd=None):
+    def __init__(self, *words, cwd=None, may_fork=True):
         env = {**os.environ, "PYTHONPATH": PYTHONPATH, "CDASK_LIBRARY": str(LIBRARY), "CDASK_PYTHON": str(PYTHON)}
-        self.popen = start_forked([*map(str, words)], cwd, env) or start_new([*map(str, words)], cwd, env)
+        self.popen = may_fork and start_forked([*map(str, words)], cwd, env) or start_new([*map(str, words)], cwd, env)
         self.lines = []
         self.unread = queue.Queue()
         self.reader = threading.Thread(target=self.read, daemon=True)

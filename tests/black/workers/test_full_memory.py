@@ -6,15 +6,12 @@ from cluster import CDASK, TASKS, Process
 from native_client import Client, Failure
 from native_cluster import start  # noqa: F401
 
-# With an option, Python starts anew. Forked from the interpreter that has imported Dask, the worker would begin nearly full.
-IN_PYTHON = [sys.executable, "-u", "-m", "cdask"]
 
-
-@pytest.mark.parametrize("program", [[CDASK], IN_PYTHON], ids=["native", "python"])
+@pytest.mark.parametrize("program", [[CDASK], [sys.executable, "-m", "cdask"]], ids=["native", "python"])
 def test_leak(start, program):  # noqa: F811
     cluster = start(0)
     worker = Process(*program, "worker", cluster.address, "--preload", TASKS, "--nthreads", 1, "--no-nanny",
-                     "--memory-limit", "200MB")
+                     "--memory-limit", "200MB", may_fork=False)
     cluster.processes.append(worker)
     worker.wait_for("Registered to:")
     with Client(cluster.address) as client:
