@@ -1,4 +1,4 @@
-/* The sweeps of out_of_memory.h fail the allocations that tools/checks/c_tests.py asks for. */
+/* fail_once() and fail_for_good() fail the allocations that tools/checks/c_tests.py asks for. */
 #include "out_of_memory.h"
 
 enum { NALLOCATIONS = 40 };
