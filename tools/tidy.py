@@ -90,6 +90,8 @@ def tidy(only=None):
 
 
 def main():
+    if not COMMANDS.exists():
+        sys.exit(f"{COMMANDS.relative_to(ROOT)} is missing: run `cmake --preset dev` first")
     complaints = [c for c in tidy({Path(a).resolve() for a in sys.argv[1:]} or None).values() if c]
     print("\n".join(complaints), end="")
     return bool(complaints)
