@@ -94,7 +94,7 @@ def rest_steps(turn: int | None = None) -> Steps:
          "simulated clusters": [c_tests.simulate],
          "portable implementation": [c_tests.check_portable],
          "manual": [products.check_manual]},
-        {"tidy": [sources.check_tidy]})
+        {"tidy": [partial(sources.check_tidy, since_last_release=turn is not None)]})
 
 
 def all_steps(turn: int | None = None) -> Steps:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""clang-tidy over the project, or over the files named: tools/tidy.py [FILE.c ...]
+"""clang-tidy over the project, or over the files named and those that include them: tools/tidy.py [FILE ...]
 
 Uses build/dev/compile_commands.json. A file found clean is not looked at again until it, a header
 of ours that it includes, its compile command or the configuration changes. What was found clean is
@@ -75,9 +75,9 @@ def deal_files(files):
 
 
 def tidy(only=None):
-    """Returns {file: complaint, "" if clean} over all files, or over those in `only`."""
+    """Returns {file: complaint, "" if clean} over all files, or over those that are in `only` or include one that is."""
     commands = {Path(c["file"]).resolve(): c["command"] for c in json.loads(COMMANDS.read_text())}
-    files = sorted(f for f in commands if f.exists() and (only is None or f in only))
+    files = sorted(f for f in commands if f.exists() and (only is None or only.intersection(reach(f))))
     version = subprocess.run([PROGRAM, "--version"], capture_output=True, text=True).stdout
     CACHE.mkdir(parents=True, exist_ok=True)
     stamps = {file: CACHE / fingerprint(file, commands[file], version) for file in files}

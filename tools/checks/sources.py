@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from pathlib import Path
 
 import layers
 import python_layers
@@ -10,9 +11,12 @@ import python_style
 from layers import ROOT
 from tidy import tidy
 
+from .compat import RELEASES, rows_of
 from .outcome import PYTHON, Outcome, files, one_test, run, verdict
 
 CLANG_FORMAT = PYTHON.with_name("clang-format")
+# A change to one of these can change what clang-tidy says of any file. The last has its version.
+TIDY_SETTINGS = re.compile(r"(.*/)?(\.clang-tidy|CMakeLists\.txt)|CMakePresets\.json|cmake/.*|tools/bootstrap/packages\.txt")
 
 
 def check_format() -> Outcome:
@@ -47,10 +51,19 @@ def check_locale() -> Outcome:
                    if not path.is_relative_to(ROOT / "src/cli") for name in asking.findall(path.read_text()))
 
 
-def check_tidy() -> Outcome:
-    """It needs only the compile commands of build/dev."""
+def changes_to_tidy(tree: Path, commit: str) -> set[Path] | None:
+    """The files that differ from `commit`. None means all files: the settings have changed, or git lacks the commit."""
+    is_known, changed = run("git", "-C", tree, "diff", "--name-only", "--no-renames", "--relative", "-z", commit, "--")
+    is_listed, new = run("git", "-C", tree, "ls-files", "--others", "--exclude-standard", "-z")
+    names = (changed + new).split("\0")[:-1]
+    return {tree / name for name in names} if is_known and is_listed and not any(map(TIDY_SETTINGS.fullmatch, names)) else None
+
+
+def check_tidy(since_last_release: bool = False) -> Outcome:
+    """It needs only the compile commands of build/dev. A release has passed this check."""
     ok, output = run("cmake", "--preset", "dev")
-    return verdict(tidy().values()) if ok else one_test(ok, output)
+    only = changes_to_tidy(ROOT, rows_of(RELEASES)[-1][1]) if since_last_release else None
+    return verdict(tidy(only).values()) if ok else one_test(ok, output)
 
 
 def check_python_style() -> Outcome:

@@ -1,9 +1,12 @@
 """`make check ONLY=...`, `make quick` and `make release-check` choose the steps that they promise."""
+import json
 import subprocess
 
 import check
 import pytest
 import release_check
+import tidy
+from checks import sources
 
 
 def names(steps):
@@ -55,3 +58,38 @@ def test_a_release_check_resumes_on_its_own_commit_only(tmp_path, capsys):
     assert [checked(), checked()] == [(True, ("compat",)), (True, ())]
     git("commit", "--allow-empty", "-m", "second")
     assert checked() == (True, release_check.STEPS)
+
+
+def test_tidy_takes_the_changes_since_a_commit_or_else_all_files(tmp_path):
+    def git(*words):
+        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words], cwd=tmp_path, check=True)
+
+    for name in "same.c", "committed.h", "edited.c", ".clang-tidy":
+        (tmp_path / name).write_text("first")
+    git("init")
+    git("add", ".")
+    git("commit", "-m", "release")
+    assert sources.changes_to_tidy(tmp_path, "HEAD") == set()
+    (tmp_path / "committed.h").write_text("second")
+    git("commit", "-am", "change")
+    for name in "edited.c", "new file.c":
+        (tmp_path / name).write_text("second")
+    assert sources.changes_to_tidy(tmp_path, "HEAD~") == {tmp_path / name for name in ("committed.h", "edited.c", "new file.c")}
+    assert sources.changes_to_tidy(tmp_path, "0123abcd") is None
+    (tmp_path / ".clang-tidy").write_text("second")
+    assert sources.changes_to_tidy(tmp_path, "HEAD~") is None
+
+
+def test_a_changed_header_is_tidied_in_the_files_that_include_it(tmp_path, monkeypatch):
+    files = [tidy.ROOT / "src/base/error.c", tidy.ROOT / "src/io/csv/scan.c"]
+    (commands := tmp_path / "commands.json").write_text(json.dumps([{"file": str(path), "command": ""} for path in files]))
+    monkeypatch.setattr(tidy, "COMMANDS", commands)
+    monkeypatch.setattr(tidy, "CACHE", tmp_path)
+    monkeypatch.setattr(tidy, "PROGRAM", "false")  # complains of each file that it is given
+
+    def examined(*names):
+        return [file for file, complaint in tidy.tidy({tidy.ROOT / name for name in names}).items() if complaint]
+
+    assert examined("src/base/error.h") == ["src/base/error.c", "src/io/csv/scan.c"]
+    assert examined("src/io/csv/blocks.h") == examined("src/io/csv/scan.c") == ["src/io/csv/scan.c"]
+    assert examined("README.md") == examined() == []
