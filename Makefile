@@ -30,7 +30,7 @@ check-all: ## all tests, with sanitizers, fuzzers, servers, a browser and other 
 	@tools/bootstrap.sh check-all
 	@$(CHECK) all $(if $(TURN),--turn $(TURN)) "$(ONLY)"
 
-check-rest: ## what check-all adds to check; with TURN=N, only a quarter of the longest work
+check-rest: ## what check-all adds to check; with TURN=N, only an eighth of the longest work
 	@tools/bootstrap.sh check-all
 	@$(CHECK) rest $(if $(TURN),--turn $(TURN)) "$(ONLY)"
 

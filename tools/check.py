@@ -27,7 +27,7 @@ from checks.outcome import RESULTS, files, run
 from checks.python_tests import build_wheel, install_wheel, run_pytest, tests_of_the_tree, tests_of_the_wheel
 from checks.runner import Named, Run, Steps
 from checks.sanitized import sanitized_tests
-from checks.topics import named
+from checks.topics import NTURNS, named
 from layers import ROOT
 
 SOURCES: Named = {
@@ -44,6 +44,8 @@ SMALL_BUILD: Named = {"build release": [partial(build, "release", "cdask_shared"
 # The build that a step needs, if it is not the release.
 NEEDS = {"unit tests, address sanitizer": "build address sanitizer", "unit tests, thread sanitizer": "build thread sanitizer",
          "fuzzers, seconds": "build fuzzers", "Python, address sanitizer": "build address sanitizer"}
+# Even turns run the first, odd turns the second: each needs a build of minutes for itself alone.
+ALTERNATING = "unit tests, thread sanitizer", "fuzzers, seconds"
 # What tools/bootstrap.sh installs for a step, if `make check` has not all that it needs.
 INSTALLS = {"tidy": "tidy", "manual": "docs", "build fuzzers": "fuzz", "black box": "check-all", "Python face": "servers",
             "wheel, oldest": "servers", "wheel, newest": "servers"}
@@ -71,16 +73,20 @@ def turn_options(turn: int | None) -> list[str]:
     return [] if turn is None else [f"--turn={turn}"]
 
 
+def out_of_turn(turn: int) -> str:
+    return ALTERNATING[1 - turn % 2]
+
+
 def rest_steps(turn: int | None = None) -> Steps:
-    """What `make check-all` adds. The longest steps of each kind come first. A turn has a quarter of the cases of long
-    tests, of the failing allocations, and of the files in each environment of the wheel."""
+    """What `make check-all` adds. The longest steps of each kind come first. A turn has an eighth of the cases of long
+    tests, of the failing allocations, and of the files in each environment of the wheel. It leaves out one of ALTERNATING."""
     oldest, *_, newest = environments.ENVIRONMENTS
-    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", turn=None if turn is None else turn + 2 * i)
+    wheels = {f"wheel, {name}": tests_of_the_wheel(name, "--sample", turn=None if turn is None else turn + NTURNS // 2 * i)
               for i, name in enumerate((oldest, newest))}
     # pip keeps only one processor busy, so tests run beside it. The fuzzers' short parts fill the lanes while the last tests end.
     installation: Named = {"wheel environments": [partial(install_wheel, oldest, newest)]}
     fuzzers: Named = {"fuzzers, seconds": [partial(c_tests.run_fuzzer, source.stem) for source in files("fuzz/fuzz_*.c")]}
-    return Steps(
+    steps = Steps(
         {},
         RELEASE_BUILD | {"build wheel": [build_wheel],
                          "build address sanitizer": [partial(build, "asan")],
@@ -95,6 +101,7 @@ def rest_steps(turn: int | None = None) -> Steps:
          "portable implementation": [c_tests.check_portable],
          "manual": [products.check_manual]},
         {"tidy": [partial(sources.check_tidy, since_last_release=turn is not None)]})
+    return steps if turn is None else only(steps, set(names_of(steps)) - {out_of_turn(turn), NEEDS[out_of_turn(turn)]})
 
 
 def all_steps(turn: int | None = None) -> Steps:
@@ -144,6 +151,10 @@ def names_of(steps: Steps) -> list[str]:
     return [name for kind in steps for name in kind]
 
 
+def only(steps: Steps, names: set[str]) -> Steps:
+    return Steps(*({name: step for name, step in kind.items() if name in names} for kind in steps))
+
+
 def chosen_steps(words: list[str]) -> Steps:
     """The whole steps whose names contain one of `words`, and the builds that they need. A whole name chooses only its step."""
     steps = all_steps()
@@ -156,7 +167,7 @@ def chosen_steps(words: list[str]) -> Steps:
         chosen.update(found)
     chosen |= {NEEDS.get(name, "build release") for name in chosen
                if name not in steps.sources | steps.last and not name.startswith("build ")}
-    return Steps(*({name: step for name, step in kind.items() if name in chosen} for kind in steps))
+    return only(steps, chosen)
 
 
 def install_for(steps: Steps) -> None:
@@ -195,7 +206,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--strict", action="store_true", help="a skipped test fails unless tests/skips.txt lists its reason")
     parser.add_argument("--suite", choices=[*suites, *with_turns, *with_own_words], default="all")
-    parser.add_argument("--turn", type=int, help="`all` and `rest` run only this quarter of the longest work (tests/README.md)")
+    parser.add_argument("--turn", type=int, help="`all` and `rest` run only this eighth of the longest work (tests/README.md)")
     for suite in "quick", "matrix":
         parser.add_argument(f"--{suite}", dest="suite", action="store_const", const=suite, help=f"short for --suite {suite}")
     parser.add_argument("only", nargs="*", help="words in the names of steps, environments or test files, with commas")
@@ -211,7 +222,7 @@ def main() -> int:
     else:
         steps = suites[arguments.suite]()
     if arguments.turn is not None:
-        print(f"TURN={arguments.turn}: the functions in tests/sweeps.txt run a quarter of their cases", flush=True)
+        print(f"TURN={arguments.turn}: the functions in tests/sweeps.txt run an eighth of their cases", flush=True)
     start = time.monotonic()
     prepare_process()
     checks = Run(steps, arguments.strict)
@@ -223,6 +234,7 @@ def main() -> int:
         print(f"{count:6} left out: {name}")
     if arguments.turn is not None:
         print("Failing allocations and the files of the wheel's tests also took turns, but not those of commits or lost rows.")
+        print(f"The step {out_of_turn(arguments.turn)!r} runs in the next turn. Tidy saw the changes since the last release.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{outcome.passed} passed, {outcome.failed} failed")
     return int(outcome.failed > 0)

@@ -8,7 +8,7 @@ import zlib
 
 import pytest
 
-NTURNS = 4
+NTURNS = 8
 MARKERS = ["always: the sample has all of its cases",
            "slow: the sample takes it only from a file that has nothing else",
            "uninstrumented: it measures, limits or crashes a process, which sanitizers and coverage distort",
@@ -20,7 +20,7 @@ def pytest_addoption(parser):
     parser.addoption("--sample", action="store_true", help="run the first case of every fifth test, slow ones and servers too")
     parser.addoption("--every", type=int, default=1, metavar="N", help="run every Nth case")
     parser.addoption("--first", type=int, default=0, metavar="N", help="with --every: begin at case N, modulo that number")
-    parser.addoption("--turn", type=int, metavar="N", help="run the Nth quarter of each function in tests/sweeps.txt")
+    parser.addoption("--turn", type=int, metavar="N", help="run the Nth eighth of each function in tests/sweeps.txt")
 
 
 def pytest_configure(config):

@@ -55,7 +55,7 @@ def unit_tests_by_layer(preset: str) -> list[Part]:
 
 
 def failing_allocations(preset: str, every: int = 1, turn: int | None = None) -> list[Part]:
-    """The scenarios that fail each allocation, or every Nth, take minutes, and have a part each. A turn fails a quarter."""
+    """The scenarios that fail each allocation, or every Nth, take minutes, and have a part each. A turn fails an eighth."""
     def part(source: Path) -> Part:
         stride = every if turn is None or source in SCENARIOS_WITHOUT_TURNS else every * NTURNS
         return partial(unit_tests, preset, "-R", f"^{source.stem.replace('test_', 'test_api_', 1)}$",

@@ -145,7 +145,7 @@ def run_on_wheel(environment: str, tests: Sequence[Path], *options: str) -> Outc
 
 
 def tests_of_the_wheel(environment: str, *options: str, turn: int | None = None) -> list[Part]:
-    """In a turn, only a quarter of the batches, and the files that take no turns."""
+    """In a turn, only an eighth of the batches, and the files that take no turns."""
     paths = [path for folder in FOLDERS.values() if folder.startswith("python/")
              for path in files_of(folder) if path.stem not in OF_THE_CHECKOUT]
     in_turn = batches([path for path in paths if path not in WITHOUT_TURNS], neighbours=40)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from .outcome import files
 
-NTURNS = 4  # as in tests/plugins/sampling.py
+NTURNS = 8  # as in tests/plugins/sampling.py
 
 
 def found(patterns: list[str]) -> list[Path]:

@@ -1,4 +1,5 @@
 """The check runs each test once, reports failures at once, and cannot pass by skipping."""
+import functools
 import os
 import re
 import subprocess
@@ -40,17 +41,17 @@ def test_sample_and_rest_have_each_test_once(tmp_path):
     assert sorted(main + rest) == sorted(whole) and len(whole) == 56
 
 
-def test_four_turns_run_each_listed_case_once_and_the_others_every_time(tmp_path):
+def test_eight_turns_run_each_listed_case_once_and_the_others_every_time(tmp_path):
     cases = "@pytest.mark.parametrize('x', range({}))\ndef test_{}(x): pass\n"
-    listed = {"long": 12, "few": 3, **dict.fromkeys("abcdef", 1)}
+    listed = {"long": 24, "few": 3, **dict.fromkeys("abcdef", 1)}
     source = "".join(cases.format(count, name) for name, count in {"sampled": 1, **listed, "unlisted": 5}.items())
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests/sweeps.txt").write_text("".join(f"test_made.py::test_{name}\n" for name in listed))
-    turns = [results(tmp_path, source, f"--turn={turn}")[1] for turn in range(7, 11)]
+    turns = [results(tmp_path, source, f"--turn={turn}")[1] for turn in range(7, 15)]
     for names in turns:
         counts = Counter(name.partition("[")[0].removeprefix("test_") for name in names)
         assert (counts["long"], counts["unlisted"]) == (3, 5) and sum(counts[name] for name in "abcdef") < 6
-    assert Counter(Counter(name for names in turns for name in names).values()) == {1: sum(listed.values()), 4: 6}
+    assert Counter(Counter(name for names in turns for name in names).values()) == {1: sum(listed.values()), 8: 6}
 
 
 def test_every_turn_has_the_sample(tmp_path):
@@ -79,7 +80,7 @@ def test_an_excuse_of_a_removed_module_leaves_the_other_tests(tmp_path):
     assert results(tmp_path, source, "-p", "excuses", "--excuse=test_made.py::test_a and its module json._gone")[0][:2] == (1, 0)
 
 
-@pytest.mark.parametrize(("options", "counts"), [("--part=main", (1, 8)), ("--part=rest", (8, 0)), ("--turn=1", (3, 6))])
+@pytest.mark.parametrize(("options", "counts"), [("--part=main", (1, 8)), ("--part=rest", (8, 0)), ("--turn=1", (2, 7))])
 def test_cases_that_are_left_out_are_counted(tmp_path, options, counts):
     (tmp_path / "tests").mkdir()
     (tmp_path / "tests/sweeps.txt").write_text("test_made.py::test_long\n")
@@ -88,24 +89,34 @@ def test_cases_that_are_left_out_are_counted(tmp_path, options, counts):
     assert (outcome.passed, outcome.left_out) == counts
 
 
-def test_four_turns_run_every_file_in_each_environment_of_the_wheel():
+steps_of_turn = functools.cache(check.all_steps)  # each call lists all test files
+
+
+def test_eight_turns_run_every_file_in_each_environment_of_the_wheel():
     def files(name, *turns):
-        return sorted(path for turn in turns for part in check.all_steps(turn).waiting[f"wheel, {name}"] for path in part.args[1])
+        return sorted(path for turn in turns for part in steps_of_turn(turn).waiting[f"wheel, {name}"] for path in part.args[1])
 
     in_all = [path for path in WITHOUT_TURNS if path.is_relative_to(ROOT / "python/tests")]
-    assert in_all and files("oldest", 5, 6, 7, 8) == files("newest", 5, 6, 7, 8) == sorted(files("oldest", None) + 3 * in_all)
+    turns = range(5, 13)
+    assert in_all and files("oldest", *turns) == files("newest", *turns) == sorted(files("oldest", None) + 7 * in_all)
     assert set(files("oldest", 5)) & set(files("newest", 5)) == set(in_all)
 
 
 @pytest.mark.parametrize(("step", "every"), [("failing allocations", 1), ("unit tests, address sanitizer", 11)])
 def test_turns_divide_the_failing_allocations_but_not_those_of_commits(step, every):
     def failed(turn, scenario="joins"):
-        [variables] = [part.keywords for part in check.all_steps(turn).computing[step] if part.args[2].endswith(f"y_{scenario}$")]
+        [variables] = [part.keywords for part in steps_of_turn(turn).computing[step] if part.args[2].endswith(f"y_{scenario}$")]
         stride = int(variables["CDASK_FAIL_EVERY"])
         return range(int(variables["CDASK_FAIL_TURN"]) % stride, 1000, stride)
 
-    assert sorted(number for turn in range(5, 9) for number in failed(turn)) == [*failed(None)] == [*range(0, 1000, every)]
+    assert sorted(number for turn in range(5, 13) for number in failed(turn)) == [*failed(None)] == [*range(0, 1000, every)]
     assert failed(5, "commits") == failed(None)
+
+
+def test_the_thread_sanitizer_and_the_fuzzers_alternate_with_their_builds():
+    whole, odd, even = (set(check.names_of(steps_of_turn(turn))) for turn in (None, 5, 6))
+    assert whole - odd == {"build thread sanitizer", "unit tests, thread sanitizer"}
+    assert whole - even == {"build fuzzers", "fuzzers, seconds"}
 
 
 def sweeps():
