@@ -47,7 +47,7 @@ def start_new(words, cwd, env):
 
 
 class Process:
-    """A process whose output is read as it comes. A forked Python begins with the memory of Dask's modules."""
+    """A process whose output is read as it comes. Without `may_fork`, Python begins without the memory of Dask's modules."""
 
     def __init__(self, *words, cwd=None, may_fork=True):
         env = {**os.environ, "PYTHONPATH": PYTHONPATH, "CDASK_LIBRARY": str(LIBRARY), "CDASK_PYTHON": str(PYTHON)}
