@@ -100,7 +100,7 @@ def rest_steps(turn: int | None = None) -> Steps:
          "simulated clusters": [c_tests.simulate],
          "portable implementation": [c_tests.check_portable],
          "manual": [products.check_manual]},
-        {"tidy": [partial(sources.check_tidy, since_last_release=turn is not None)]})
+        {"tidy": [partial(sources.check_tidy, turn)]})
     return steps if turn is None else only(steps, set(names_of(steps)) - {out_of_turn(turn), NEEDS[out_of_turn(turn)]})
 
 
@@ -233,8 +233,8 @@ def main() -> int:
     for name, count in checks.left_out().items():
         print(f"{count:6} left out: {name}")
     if arguments.turn is not None:
-        print("Failing allocations and the files of the wheel's tests also took turns, but not those of commits or lost rows.")
-        print(f"The step {out_of_turn(arguments.turn)!r} runs in the next turn. Tidy saw the changes since the last release.")
+        print("Failing allocations, clang-tidy and the wheel's tests also took turns, but not tests of commits or lost rows.")
+        print(f"This turn left out the step {out_of_turn(arguments.turn)!r}.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{outcome.passed} passed, {outcome.failed} failed")
     return int(outcome.failed > 0)

@@ -50,7 +50,8 @@ def reach(file):
 def fingerprint(file, command, version):
     """Changes whenever clang-tidy might say something else about `file`."""
     digest = hashlib.sha256((version + command.replace(str(ROOT), "")).encode())
-    for path in [*reach(file), ROOT / ".clang-tidy", ROOT / "tests" / ".clang-tidy"]:
+    settings = (folder / ".clang-tidy" for folder in file.parents if folder.is_relative_to(ROOT))
+    for path in [*reach(file), *filter(Path.exists, settings)]:
         digest.update(named_bytes(path))
     return digest.hexdigest()
 

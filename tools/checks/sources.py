@@ -13,15 +13,20 @@ from tidy import tidy
 
 from .compat import RELEASES, rows_of
 from .outcome import PYTHON, Outcome, files, one_test, run, verdict
+from .topics import NTURNS
 
 CLANG_FORMAT = PYTHON.with_name("clang-format")
 # A change to one of these can change what clang-tidy says of any file. The last has its version.
 TIDY_SETTINGS = re.compile(r"(.*/)?(\.clang-tidy|CMakeLists\.txt)|CMakePresets\.json|cmake/.*|tools/bootstrap/packages\.txt")
 
 
+def c_files(suffix: str) -> list[Path]:
+    return files(*(f"{folder}/**/*.{suffix}" for folder in ("src", "include", "sim", "tests", "examples", "bench", "fuzz")))
+
+
 def check_format() -> Outcome:
     """Files that were found well formed are remembered, as by tools/tidy.py."""
-    paths = files(*(f"{folder}/**/*.[ch]" for folder in ("src", "include", "sim", "tests", "examples", "bench", "fuzz")))
+    paths = c_files("[ch]")
     rules = run(CLANG_FORMAT, "--version")[1].encode() + (ROOT / ".clang-format").read_bytes()
     folder = layers.REMEMBERED / "format"
     stamps = {path.relative_to(ROOT): folder / hashlib.sha256(rules + path.read_bytes()).hexdigest() for path in paths}
@@ -59,11 +64,17 @@ def changes_to_tidy(tree: Path, commit: str) -> set[Path] | None:
     return {tree / name for name in names} if is_known and is_listed and not any(map(TIDY_SETTINGS.fullmatch, names)) else None
 
 
-def check_tidy(since_last_release: bool = False) -> Outcome:
-    """It needs only the compile commands of build/dev. A release has passed this check."""
+def files_to_tidy(turn: int | None) -> set[Path] | None:
+    """A turn has the changes since the last release, and an eighth of all files: a new build of clang-tidy may find more."""
+    if turn is None or (changes := changes_to_tidy(ROOT, rows_of(RELEASES)[-1][1])) is None:
+        return None
+    return changes | set(c_files("c")[turn % NTURNS::NTURNS])
+
+
+def check_tidy(turn: int | None = None) -> Outcome:
+    """It needs only the compile commands of build/dev."""
     ok, output = run("cmake", "--preset", "dev")
-    only = changes_to_tidy(ROOT, rows_of(RELEASES)[-1][1]) if since_last_release else None
-    return verdict(tidy(only).values()) if ok else one_test(ok, output)
+    return verdict(tidy(files_to_tidy(turn)).values()) if ok else one_test(ok, output)
 
 
 def check_python_style() -> Outcome:

@@ -93,3 +93,15 @@ def test_a_changed_header_is_tidied_in_the_files_that_include_it(tmp_path, monke
     assert examined("src/base/error.h") == ["src/base/error.c", "src/io/csv/scan.c"]
     assert examined("src/io/csv/blocks.h") == examined("src/io/csv/scan.c") == ["src/io/csv/scan.c"]
     assert examined("README.md") == examined() == []
+
+
+def test_each_turn_tidies_the_changes_and_eight_turns_tidy_all_files(monkeypatch):
+    def tidied(turn, changes):
+        monkeypatch.setattr(sources, "changes_to_tidy", lambda tree, commit: {last_release: changes}[commit])
+        return sources.files_to_tidy(turn)
+
+    last_release, header = sources.RELEASES.read_text().split()[-1], tidy.ROOT / "src/base/error.h"
+    turns = [tidied(turn, {header}) for turn in range(5, 13)]
+    assert set.intersection(*turns) == {header} and set.union(*turns) >= set(tidy.ROOT.glob("src/**/*.c"))
+    assert tidied(None, {header}) is None and tidied(5, None) is None
+    assert [part.args for turn in (None, 5) for part in check.rest_steps(turn).last["tidy"]] == [(None,), (5,)]
