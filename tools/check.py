@@ -73,7 +73,7 @@ def turn_options(turn: int | None) -> list[str]:
     return [] if turn is None else [f"--turn={turn}"]
 
 
-def out_of_turn(turn: int) -> str:
+def step_left_out(turn: int) -> str:
     return ALTERNATING[1 - turn % 2]
 
 
@@ -101,7 +101,7 @@ def rest_steps(turn: int | None = None) -> Steps:
          "portable implementation": [c_tests.check_portable],
          "manual": [products.check_manual]},
         {"tidy": [partial(sources.check_tidy, turn)]})
-    return steps if turn is None else only(steps, set(names_of(steps)) - {out_of_turn(turn), NEEDS[out_of_turn(turn)]})
+    return steps if turn is None else only(steps, set(names_of(steps)) - {step_left_out(turn), NEEDS[step_left_out(turn)]})
 
 
 def all_steps(turn: int | None = None) -> Steps:
@@ -234,7 +234,7 @@ def main() -> int:
         print(f"{count:6} left out: {name}")
     if arguments.turn is not None:
         print("Failing allocations, clang-tidy and the wheel's tests also took turns, but not tests of commits or lost rows.")
-        print(f"This turn left out the step {out_of_turn(arguments.turn)!r}.")
+        print(f"This turn left out the step {step_left_out(arguments.turn)!r}.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes, {sum(os.times()[:4]):.0f} processor seconds")
     print(f"{outcome.passed} passed, {outcome.failed} failed")
     return int(outcome.failed > 0)

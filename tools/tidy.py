@@ -91,6 +91,9 @@ def tidy(only=None):
 
 
 def main():
+    for name in sys.argv[1:]:
+        if not Path(name).is_file():
+            sys.exit(f"There is no file {name}")
     if not COMMANDS.exists():
         sys.exit(f"{COMMANDS.relative_to(ROOT)} is missing: run `cmake --preset dev` first")
     complaints = [c for c in tidy({Path(a).resolve() for a in sys.argv[1:]} or None).values() if c]

@@ -5,8 +5,17 @@ import subprocess
 import check
 import pytest
 import release_check
+import sampling
 import tidy
-from checks import sources
+from checks import sources, topics
+from checks.outcome import verdict
+
+
+@pytest.fixture
+def git(tmp_path):
+    def run(*words):
+        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words], cwd=tmp_path, check=True)
+    return run
 
 
 def names(steps):
@@ -36,10 +45,7 @@ def test_tables_name_what_exists():
         check.named("python/tests", "abi absent_file")
 
 
-def test_a_release_check_resumes_on_its_own_commit_only(tmp_path, capsys):
-    def git(*words):
-        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words], cwd=tmp_path, check=True)
-
+def test_a_release_check_resumes_on_its_own_commit_only(tmp_path, git, capsys):
     def checked():
         (ran := tmp_path / "build/ran").write_text("")
         return release_check.check(tmp_path), tuple(ran.read_text().split())
@@ -60,10 +66,7 @@ def test_a_release_check_resumes_on_its_own_commit_only(tmp_path, capsys):
     assert checked() == (True, release_check.STEPS)
 
 
-def test_tidy_takes_the_changes_since_a_commit_or_else_all_files(tmp_path):
-    def git(*words):
-        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words], cwd=tmp_path, check=True)
-
+def test_tidy_takes_the_changes_since_a_commit_or_else_all_files(tmp_path, git):
     for name in "same.c", "committed.h", "edited.c", ".clang-tidy":
         (tmp_path / name).write_text("first")
     git("init")
@@ -105,3 +108,29 @@ def test_each_turn_tidies_the_changes_and_eight_turns_tidy_all_files(monkeypatch
     assert set.intersection(*turns) == {header} and set.union(*turns) >= set(tidy.ROOT.glob("src/**/*.c"))
     assert tidied(None, {header}) is None and tidied(5, None) is None
     assert [part.args for turn in (None, 5) for part in check.rest_steps(turn).last["tidy"]] == [(None,), (5,)]
+
+
+def test_the_step_tidies_the_files_of_its_turn(monkeypatch):
+    monkeypatch.setattr(sources, "run", lambda *command: (True, ""))
+    monkeypatch.setattr(sources, "files_to_tidy", lambda turn: {f"file of turn {turn}"})
+    monkeypatch.setattr(sources, "tidy", lambda only: {file: f"{file}: a complaint" for file in only})
+    assert sources.check_tidy(5) == verdict(["file of turn 5: a complaint"])
+
+
+def test_tidy_forgets_a_clean_file_when_its_folder_gets_settings(tmp_path, monkeypatch):
+    monkeypatch.setattr(tidy, "ROOT", tmp_path)
+    (folder := tmp_path / "src").mkdir()
+    (file := folder / "clean.c").write_text("int one;")
+    before = tidy.fingerprint(file, "cc", "22")
+    (folder / ".clang-tidy").write_text("Checks: '*'")
+    assert tidy.fingerprint(file, "cc", "22") != before
+
+
+def test_tidy_refuses_a_file_that_does_not_exist(monkeypatch):
+    monkeypatch.setattr("sys.argv", ["tidy.py", str(tidy.ROOT / "src/base/error.c"), "src/base/eror.c"])
+    with pytest.raises(SystemExit, match="There is no file src/base/eror.c"):
+        tidy.main()
+
+
+def test_the_steps_and_the_plugin_of_pytest_count_the_same_turns():
+    assert topics.NTURNS == sampling.NTURNS
