@@ -726,6 +726,9 @@ bool dk_task_run_clock(const dk_task *task, bool runs);
 void dk_end_idle_threads(dk_context *dk);
 typedef struct dk_client dk_client;
 void dk_client_await_graphs(struct dk_client *client);
+typedef struct dk_future dk_future;
+void dk_futures_release(struct dk_future *const *futures, size_t nfutures);
+bool dk_futures_retain(struct dk_future *const *futures, size_t nfutures);
 int dk_main(dk_context *host, int argc, char **argv);
 typedef struct dk_random_column {
     const char *name;
@@ -958,7 +961,6 @@ typedef struct dk_wait_options {
 dk_status dk_client_ask(dk_client *client, dk_value message, const dk_wait_options *options, dk_value *answer, dk_error *err);
 dk_status dk_client_say(dk_client *client, dk_value message, dk_error *err);
 dk_status dk_client_restart(dk_client *client, double timeout_s, bool wait_for_workers, const dk_wait_options *options, dk_error *err);
-typedef struct dk_future dk_future;
 typedef enum dk_future_status {
     DK_FUTURE_PENDING = 0,
     DK_FUTURE_FINISHED = 1,

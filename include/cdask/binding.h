@@ -96,6 +96,16 @@ struct dk_client;
  * tasks. Blocks: until the scheduler has all tasks that were submitted, for at most 5 seconds. */
 DK_API void dk_client_await_graphs(struct dk_client *client);
 
+struct dk_future;
+
+/* For a binding whose garbage collector calls dk_future_free() late. A new future has one hold, and
+ * this removes one from each future that has any. A future without holds does not keep its result,
+ * is not watched, and has no meaningful state, but it stays valid until it is freed. All futures
+ * are of one client. */
+DK_API void dk_futures_release(struct dk_future *const *futures, size_t nfutures);
+/* Adds a hold to each future. Returns false, and adds none, if one of them has no hold left. */
+DK_API bool dk_futures_retain(struct dk_future *const *futures, size_t nfutures);
+
 #ifdef __cplusplus
 }
 #endif

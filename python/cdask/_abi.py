@@ -740,6 +740,13 @@ functions(
 DK_PART_SHARED_NBYTES = 262144
 (DK_FORMAT_CSV, DK_FORMAT_JSON, DK_FORMAT_PARQUET, DK_FORMAT_ARROW, DK_FORMAT_TEXT) = range(0, 5)
 dk_file_format = c_int
+
+
+class dk_future(Structure):
+    pass
+
+
+future_p = POINTER(dk_future)
 functions(
     keep,
     dk_parts_copy=(dk_status, POINTER(dk_parts), c_void_p, c_size_t),
@@ -750,6 +757,8 @@ functions(
     dk_task_stop_status=(dk_status, task_p, error_p),
     dk_task_stopped_at=(None, task_p, c_char_p),
     dk_task_run_clock=(c_bool, task_p, c_bool),
+    dk_futures_release=(None, POINTER(future_p), c_size_t),
+    dk_futures_retain=(c_bool, POINTER(future_p), c_size_t),
 )
 functions(
     release,
@@ -971,13 +980,6 @@ class dk_wait_options(Structure):
 
 
 wait_options_p = POINTER(dk_wait_options)
-
-
-class dk_future(Structure):
-    pass
-
-
-future_p = POINTER(dk_future)
 (DK_FUTURE_PENDING, DK_FUTURE_FINISHED, DK_FUTURE_ERROR, DK_FUTURE_CANCELLED) = range(0, 4)
 dk_future_status = c_int
 dk_submit_options._fields_ = [("key", c_char_p), ("as_named", c_bool), ("annotations", dk_annotations),

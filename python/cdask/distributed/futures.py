@@ -24,7 +24,7 @@ from .._support._shown import escaped
 from .._support._tracebacks import with_short_tracebacks
 from ..delayed import delayed
 from ._client.completion import until
-from ._client.gathering import gathered, handle_of
+from ._client.gathering import RELEASED, gathered, handle_of
 from ._client.handles import FutureHandle
 from ._client.opened import client_for
 from .cancelled import FutureCancelledError
@@ -275,7 +275,7 @@ class Future(DaskDelayed, Generic[Result]):
         if self._cancelled_for:
             return self._cancelled_for
         if not self._handle:
-            return "the future was released, or its client is closed", None
+            return RELEASED, None
         said = self._raised()
         return said.get("reason"), said.get("msg")
 
@@ -471,7 +471,13 @@ class Future(DaskDelayed, Generic[Result]):
         None
         """
         keeper = _Keeper(self._handle if self._is_forgotten else None, self._needed) if self._needed else None
+        try:
+            handle = object.__getattribute__(self, "_handle")
+        except AttributeError:  # a future that was unpickled without a client must not look for one now
+            handle = None
         self._handle = self._for_dask = self._restart = self._captured = None
+        if handle and not (keeper and keeper.handle):
+            handle.release()
         self._drop_journals()
         if self._token:
             self._client._stop_watching(self, keeper)
@@ -532,7 +538,7 @@ def _tupled(key):
 def _why(handle):
     """The library's text about a failed task."""
     if not handle:
-        return "the future was released, or its client is closed"
+        return RELEASED
     value, error = _abi.dk_value(), _abi.dk_error()
     if _abi.dk_future_result(handle, ctypes.byref(value), ctypes.byref(error)) == _abi.DK_OK:
         _values.drop([value])

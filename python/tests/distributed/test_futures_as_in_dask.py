@@ -2,12 +2,15 @@
 import asyncio
 import concurrent.futures
 import operator
-import sysconfig
+import pickle
+import subprocess
+import sys
 import threading
 
 import pytest
 
 from cdask.distributed import CancelledError, Client, Event, Future, Queue, Variable, futures_of, get_worker, worker_client
+from cdask.distributed._client.gathering import gathered
 
 
 @pytest.fixture(scope="module")
@@ -101,16 +104,91 @@ def test_futures_in_graphs_of_dasks(client):
     assert bag.persist().map(operator.sub, client.scatter(10)).compute() == [-9, -8]
 
 
-def test_a_key_that_is_used_again_gets_no_earlier_result():
-    """Free-threaded Python frees the variables of a thread late if another one profiles it, so there the worker is a process."""
-    processes = bool(sysconfig.get_config_var("Py_GIL_DISABLED"))
-    with Client(n_workers=1, threads_per_worker=2, processes=processes, dashboard_address=None, set_as_default=False) as client:
-        for number in range(500):
-            first = client.submit(abs, number, key="again")
-            first.result()
-            second = client.submit(abs, number, key="again")  # the scheduler reports on the key once more
-            assert second.result() == number
-            del first, second
+def test_a_key_that_is_used_again_gets_no_earlier_result(client):
+    """Not with `del`: without a GIL, any profiler's thread in this process keeps deleted variables for a moment."""
+    for number in range(500):
+        first = client.submit(abs, number, key="again")
+        assert first.result() == number
+        second = client.submit(abs, number, key="again")  # the scheduler reports on the key once more
+        assert second.result() == number
+        first.release()
+        second.release()
+
+
+DELETING = """
+from cdask.distributed import Client
+
+with Client(n_workers=1, threads_per_worker=2, dashboard_address=None) as client:
+    for number in range(500):
+        first = client.submit(abs, number, key="again")
+        assert first.result() == number
+        second = client.submit(abs, number, key="again")
+        assert second.result() == number
+        del first, second
+"""
+
+
+def test_deleted_futures_leave_no_earlier_result():
+    """In a new process, since Dask's workers and schedulers leave their profilers' threads in this one."""
+    subprocess.run([sys.executable, "-c", DELETING], check=True, timeout=240)
+
+
+def test_a_future_that_was_unpickled_without_a_client_can_be_released(client):
+    program = "import pickle, sys; future = pickle.load(sys.stdin.buffer); future.release(); print(future.key)"
+    pickled = pickle.dumps(client.submit(abs, -1, key="pickled"))
+    assert subprocess.check_output([sys.executable, "-c", program], input=pickled, timeout=240) == b"pickled\n"
+
+
+def test_a_release_takes_effect_while_a_traceback_is_kept(client):
+    failed = client.submit(int, "x", key="parsed")
+    with pytest.raises(ValueError) as kept:
+        failed.result()
+    failed.release()
+    assert client.submit(int, "7", key="parsed").result() == 7 and kept.tb
+
+
+def test_a_release_takes_effect_while_a_profiler_keeps_frames(client):
+    first, frames = client.submit(abs, -1, key="profiled"), []
+    sys.setprofile(lambda frame, *_: frames.append(frame))
+    try:
+        first.result()
+    finally:
+        sys.setprofile(None)
+    first.release()
+    assert client.submit(abs, -2, key="profiled").result() == 2 and frames
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_a_running_gather_keeps_the_results_of_released_futures(client, count):
+    event, is_waiting = Event(), threading.Event()
+    futures = [client.submit(lambda event, text: event.wait() and text, event, "old", key=f"gathered-{count}-{i}")
+               for i in range(count)]
+
+    def gather():
+        sys.setprofile(lambda frame, *_: frame.f_code.co_name == "waited" and is_waiting.set())
+        return gathered(client, futures, timeout=60)  # without a timeout, it would end when it next looks for a cancelled future
+
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        gathering = pool.submit(gather)
+        assert is_waiting.wait(60)
+        handle = futures[0]._handle
+        futures[0].release()
+        handle.release()  # as a second thread would, which has found the handle in time
+        same = client.submit(str, "new", key=futures[0].key)
+        event.set()
+        assert gathering.result(60) == ["old"] * count
+    same.release()
+    assert client.submit(str, "new", key=futures[0].key).result() == "new"
+
+
+def test_a_task_gets_an_argument_that_is_released_while_it_is_sent(client):
+    class Releasing:
+        def __reduce__(self):
+            argument.release()
+            return int, (1,)
+
+    argument = client.submit(abs, -5, pure=False)
+    assert client.submit(operator.add, argument, Releasing(), pure=False).result() == 6 and argument.cancelled()
 
 
 def test_a_finalizer_may_release_a_future_while_the_client_holds_its_locks(client):

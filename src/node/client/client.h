@@ -30,13 +30,14 @@ struct failure {
 /* What the client knows of a key. */
 struct result {
     uint32_t references; /* futures */
+    uint32_t nwanting;   /* those of them that have holds */
     dk_future_status status;
     struct failure *failure; /* of a failed one, and of a cancelled one if somebody has said why */
     dk_future *watched;      /* those that are watched, linked by next_watched */
     dk_value number;         /* of a finished one, if the scheduler's report had it; else null */
     uint32_t type;           /* 1 + its number in the client's `types`; 0: unknown */
     uint32_t nlosses;        /* how often it became pending again */
-    bool is_given_up;        /* cancelled by this client, and not begun anew */
+    bool is_given_up;        /* cancelled by this client or no longer wanted, and not begun anew */
     bool is_repeated;        /* begun twice, so the scheduler may report on it twice */
 };
 
@@ -46,6 +47,7 @@ struct dk_future {
     struct wire_bytes key; /* packed: the client's, for as long as a future has it */
     int64_t token;         /* of a watched one */
     bool is_watched;
+    uint32_t nholds;         /* it wants the result until they are released: dk_futures_release() */
     dk_future *next_watched; /* of the same key */
     struct list done;        /* among the client's */
     char text[];             /* of the key, cut to DK_ERROR_KEY_MAX bytes */

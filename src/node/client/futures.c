@@ -1,6 +1,8 @@
 /* What is known of results on the cluster. */
 #include <string.h>
 
+#include <cdask/binding.h>
+
 #include "base/error.h"
 #include "node/client/answer.h"
 #include "node/client/recovery.h"
@@ -41,8 +43,9 @@ static dk_status add_result(dk_client *client, struct wire_bytes key, bool begin
         result->status = DK_FUTURE_PENDING;
     if (begins)
         result->is_given_up = false;
-    result->is_repeated |= begins && !is_new;
-    result_at(client, *id)->references++;
+    result->is_repeated |= begins && result->nwanting;
+    result->references++;
+    result->nwanting++;
     return DK_OK;
 }
 
@@ -73,6 +76,7 @@ static dk_status make_future(dk_client *client, struct wire_bytes key, bool begi
     }
     future->client = client;
     future->is_watched = false;
+    future->nholds = 1;
     list_init(&future->done);
     *out = future;
     return DK_OK;
@@ -94,14 +98,21 @@ dk_status future_copy(const dk_future *future, dk_future **out)
     return make_future(future->client, future->key, false, out);
 }
 
-static void forget(dk_client *client, uint32_t id)
+/* No future wants the result any more. The scheduler is told by futures_flush(). */
+static void give_up(dk_client *client, uint32_t id)
 {
     struct result *result = result_at(client, id);
     struct wire_bytes key = keys_packed(&client->keys, id);
     failure_unref(client, result->failure);
-    result->failure = NULL;
     /* As after a cancellation, a late report must not reach the next task with this key. */
     client->ncancels += result->is_repeated;
+    watch_end(client, result);
+    if (result->status == DK_FUTURE_PENDING && result->references)
+        pthread_cond_broadcast(&client->changed); /* a thread may wait for a released future */
+    *result = (struct result){.references = result->references,
+                              .status = DK_FUTURE_CANCELLED,
+                              .nlosses = result->nlosses,
+                              .is_given_up = true};
     /* Out of memory the scheduler keeps the result until the client goes. */
     size_t before = client->released.count;
     uint32_t nbytes = (uint32_t)key.nbytes;
@@ -110,25 +121,75 @@ static void forget(dk_client *client, uint32_t id)
         client->nreleased++;
     else
         client->released.count = before;
+}
+
+static void forget(dk_client *client, uint32_t id)
+{
+    struct result *result = result_at(client, id);
+    failure_unref(client, result->failure);
+    result->failure = NULL;
     keys_remove(&client->keys, id);
+}
+
+/* The lock is held. */
+static void release_holds(dk_client *client, dk_future *future)
+{
+    watch_forget(future);
+    if (!future->nholds)
+        return;
+    future->nholds = 0;
+    if (--future_result(future)->nwanting)
+        return;
+    bool is_awake = client->nreleased > 0 || client->defers_releases;
+    give_up(client, future->id);
+    if (!is_awake && client->state != CLIENT_CLOSED && !client->is_forked)
+        uv_async_send(&client->wake);
+}
+
+bool dk_futures_retain(dk_future *const *futures, size_t nfutures)
+{
+    size_t nheld = 0;
+    if (!nfutures)
+        return true;
+    dk_client *client = futures[0]->client;
+    pthread_mutex_lock(&client->lock);
+    while (nheld < nfutures && futures[nheld]->nholds)
+        nheld++;
+    for (size_t i = 0; nheld == nfutures && i < nfutures; i++)
+        futures[i]->nholds++;
+    pthread_mutex_unlock(&client->lock);
+    return nheld == nfutures;
+}
+
+void dk_futures_release(dk_future *const *futures, size_t nfutures)
+{
+    if (!nfutures)
+        return;
+    dk_client *client = futures[0]->client;
+    pthread_mutex_lock(&client->lock);
+    for (size_t i = 0; i < nfutures; i++) {
+        if (futures[i]->nholds > 1)
+            futures[i]->nholds--;
+        else
+            release_holds(client, futures[i]);
+    }
+    pthread_mutex_unlock(&client->lock);
 }
 
 void futures_free(dk_client *client, dk_future *const *futures, size_t nfutures)
 {
     pthread_mutex_lock(&client->lock);
     client->references++; /* the last future may be all that keeps the client */
-    bool was_awake = client->nreleased > 0 || client->defers_releases;
     for (size_t i = 0; i < nfutures; i++) {
         if (!futures[i])
             continue;
-        watch_forget(futures[i]);
-        if (--result_at(client, futures[i]->id)->references == 0)
+        bool is_last = --future_result(futures[i])->references == 0;
+        release_holds(client, futures[i]);
+        if (is_last)
             forget(client, futures[i]->id);
         free_future(client, futures[i]);
         client->references--;
     }
-    if (!was_awake && client->nreleased && client->state != CLIENT_CLOSED && !client->is_forked)
-        uv_async_send(&client->wake);
     pthread_mutex_unlock(&client->lock);
     client_unref(client);
 }

@@ -1,5 +1,7 @@
 /* A client of a cluster that runs in another thread: results, failures, and every way to lose them.
  */
+#include <cdask/binding.h>
+
 #include "unit/node/cluster_support.h"
 
 struct fixture {
@@ -270,6 +272,34 @@ static void *wait_for_result(void *self)
     return NULL;
 }
 
+/* Proves that a key can have another task once its last hold is released, before any free. */
+static void test_release(void **state)
+{
+    struct fixture fixture;
+    dk_value args[] = {dk_value_int(1), dk_value_int(2), dk_value_int(3)};
+    dk_submit_options options = {.key = "again"};
+    dk_future *futures[3];
+    (void)state;
+    open_all(&fixture, 1);
+    futures[0] = submit_with(&fixture, "add", &args[0], 1, NULL, 0, &options);
+    assert_true(dk_futures_retain(futures, 1));
+    dk_futures_release(futures, 1);
+    assert_int_equal(result_of(futures[0]), 1);
+    dk_futures_release(futures, 1);
+    assert_int_equal(dk_future_wait(futures[0], -1, NULL), DK_OK);
+    futures[1] = submit_with(&fixture, "add", &args[1], 1, NULL, 0, &options);
+    assert_false(dk_futures_retain((dk_future *[]){futures[1], futures[0]}, 2));
+    dk_futures_release(futures, 1);
+    assert_int_equal(result_of(futures[1]), 2);
+    dk_futures_release(&futures[1], 1);
+    futures[2] = submit_with(&fixture, "add", &args[2], 1, NULL, 0, &options);
+    dk_future_free(futures[0]);
+    dk_future_free(futures[1]);
+    assert_int_equal(result_of(futures[2]), 3);
+    dk_future_free(futures[2]);
+    close_all(&fixture);
+}
+
 /* Proves that who waits when the scheduler goes is told so, with its address, and so is who comes
  * later; nothing hangs. */
 static void test_scheduler_goes(void **state)
@@ -495,13 +525,13 @@ static void test_out_of_memory(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_results),        cmocka_unit_test(test_failure),
-        cmocka_unit_test(test_retries),        cmocka_unit_test(test_unknown_function),
-        cmocka_unit_test(test_scatter),        cmocka_unit_test(test_same_key_again),
-        cmocka_unit_test(test_waiting),        cmocka_unit_test(test_no_worker_yet),
-        cmocka_unit_test(test_scheduler_goes), cmocka_unit_test(test_opening),
-        cmocka_unit_test(test_threads),        cmocka_unit_test(test_get),
-        cmocka_unit_test(test_out_of_memory),
+        cmocka_unit_test(test_results), cmocka_unit_test(test_failure),
+        cmocka_unit_test(test_retries), cmocka_unit_test(test_unknown_function),
+        cmocka_unit_test(test_scatter), cmocka_unit_test(test_same_key_again),
+        cmocka_unit_test(test_waiting), cmocka_unit_test(test_no_worker_yet),
+        cmocka_unit_test(test_release), cmocka_unit_test(test_scheduler_goes),
+        cmocka_unit_test(test_opening), cmocka_unit_test(test_threads),
+        cmocka_unit_test(test_get),     cmocka_unit_test(test_out_of_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

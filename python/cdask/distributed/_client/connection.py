@@ -331,8 +331,8 @@ class Connection:
             self._tell(token)
 
     def _stop_watching(self, future, keeper):
-        """Calls the callbacks of a released future, since the library reports nothing of a freed handle. Finalizers and signal
-        handlers release futures, too, so this thread takes no lock."""
+        """Calls the callbacks of a released future, since the library reports nothing of a released handle. Finalizers and
+        signal handlers release futures, too, so this thread takes no lock."""
         token, future._token = future._token, None
         if not self._handle:
             return  # _hear() calls them at its end

@@ -1,5 +1,7 @@
 """Fetches the results of futures."""
+from collections.abc import Sequence
 from concurrent.futures import CancelledError
+from typing import Any
 
 from ... import _abi
 from ..._binding._waiting import waited
@@ -9,17 +11,35 @@ from .handles import FutureHandles
 
 # The time between two looks for a failed task. It grows with the futures, so that looking takes under 1% of the wait.
 CHECK_SECONDS, CHECK_SECONDS_PER_FUTURE = 0.5, 0.0005
+RELEASED = "the future was released, or its client is closed"
 
 
 def handle_of(future):
     handle = future._handle
     if not handle:
-        raise FutureCancelledError(future.key, "the future was released, or its client is closed")
+        raise FutureCancelledError(future.key, RELEASED)
     return handle
 
 
 def handles_of(futures):
     return FutureHandles([handle_of(future) for future in futures])
+
+
+class Retained:
+    """In its block the futures keep their results, even if a callback or another thread releases them. It gives their handles."""
+
+    __slots__ = ("futures", "handles")
+
+    def __init__(self, futures: Sequence[Any]) -> None:
+        self.futures, self.handles = futures, handles_of(futures)
+
+    def __enter__(self) -> FutureHandles:
+        if not _abi.dk_futures_retain(self.handles, len(self.futures)):
+            raise FutureCancelledError(next((one for one in self.futures if not one._handle), self.futures[0]).key, RELEASED)
+        return self.handles
+
+    def __exit__(self, *_: object) -> None:
+        _abi.dk_futures_release(self.handles, len(self.futures))
 
 
 def direct_of(choice):
@@ -52,11 +72,14 @@ def gathered(client, futures, timeout=None, direct=None):
     for future in futures:
         if future._restart:
             future._wait(timeout)
-    handles = handles_of(futures)
-    while len(futures) > 1 and timeout is None and (failed := _first_failure(client, futures, handles)):
-        handles = None  # the traceback would keep the tasks of released futures running
+    while True:
+        with Retained(futures) as handles:
+            if not (len(futures) > 1 and timeout is None and (failed := _first_failure(client, futures, handles))):
+                return _fetched(client, futures, handles, timeout, direct)
         failed._result()  # raises, unless it was retried meanwhile
-        handles = handles_of(futures)
+
+
+def _fetched(client: Any, futures: Sequence[Any], handles: FutureHandles, timeout: float | None, direct: bool | None) -> list[Any]:
     values = (_abi.dk_value * len(futures))()
     try:
         waited(lambda options, error: _abi.dk_client_gather_with(

@@ -1,5 +1,6 @@
 """Owners of the library's pointers to clients and futures, which are freed once no thread uses them any more."""
 import ctypes
+from typing import Any
 
 from ... import _abi, _context
 
@@ -35,9 +36,21 @@ class ClientHandle(_Handle):
 class FutureHandle(_Handle):
     """A dk_future *."""
 
-    __slots__ = ()
+    __slots__ = ("_has_hold",)
 
     __del__ = _context.finalizer(_abi.dk_future_free)
+
+    def __init__(self, pointer: Any) -> None:
+        self._as_parameter_, self._has_hold = pointer, True
+
+    def release(self) -> None:
+        """Releases its owner's hold on the result. A traceback or a profiler may keep this object for longer, in a frame."""
+        try:
+            del self._has_hold  # atomic, so two threads cannot both release it
+        except AttributeError:
+            return
+        if _context.is_open():
+            _abi.dk_futures_release(ctypes.byref(self._as_parameter_), 1)
 
 
 class FutureHandles(_Handle):

@@ -1,9 +1,11 @@
 """What a client submits: function calls, graphs and collections.   Source: distributed.client.Client."""
 import array
+import contextlib
 import ctypes
 import functools
 import itertools
 from collections.abc import Callable, Iterable
+from typing import Any
 
 from ... import _abi, _tasks, config, local
 from ..._binding._annotations import SubmitOptions
@@ -26,8 +28,9 @@ from .. import actors as _actors
 from ..futures import Future
 from ..futures_of import futures_of
 from .executor import ClientExecutor
-from .gathering import handle_of, handles_of
+from .gathering import Retained
 from .function_names import name_for
+from .handles import FutureHandles
 from .map_graph import MapGraph, call_of, calls_of
 from .restarts import Restart, pass_journals
 from .tokens import call_tokens, random_token
@@ -130,23 +133,28 @@ class Submitting:
         if resumed:
             [(key, task, futures)] = resumed.resumed([(options.key, task, futures)])
             options = options if key == options.key else options.renamed(key)
-        handles = handles_of(futures) if futures else None
-        values = value = _values.object_value(task)
-        if futures:
-            results = [_abi.dk_value_task(_abi.dk_task_id(i)) for i in range(len(futures))]
-            values = (_abi.dk_value * (len(futures) + 1))(value, *results)
-        out = _abi.future_p()
-        try:
-            sent(_abi.dk_client_submit, self._open(), name_for(func, options.key), values, len(futures) + 1, handles, len(futures),
-                 options.filled, out)
-        finally:
-            _abi.dk_value_unref(value)
+        with Retained(futures) if futures else contextlib.nullcontext() as handles:
+            out = self._send_task(task, name_for(func, options.key), handles, options)
         made = Future._of(self, out, options.key)
         if futures:
             pass_journals(futures, [made])
         if resumed:
             resumed.add_futures([made])
         return made
+
+    def _send_task(self, task: Any, name: bytes, handles: FutureHandles | None, options: SubmitOptions) -> Any:
+        """Returns its dk_future *. `handles` are those of the futures among its arguments."""
+        count = len(handles or ())
+        values = value = _values.object_value(task)
+        if count:
+            results = [_abi.dk_value_task(_abi.dk_task_id(i)) for i in range(count)]
+            values = (_abi.dk_value * (count + 1))(value, *results)
+        out = _abi.future_p()
+        try:
+            sent(_abi.dk_client_submit, self._open(), name, values, count + 1, handles, count, options.filled, out)
+        finally:
+            _abi.dk_value_unref(value)
+        return out
 
     def _own(self, future):
         """This client's future of what another client's future stands for. When this returns, the scheduler knows that
@@ -531,7 +539,8 @@ def fire_and_forget(obj):
     None
     """
     for future in futures_of(obj):
-        call(_abi.dk_client_fire_and_forget, future.client._open(), handle_of(future))
+        with Retained([future]) as handles:
+            call(_abi.dk_client_fire_and_forget, future.client._open(), handles.pointer[0])
         future._is_forgotten = True
         future._keep_captured()
 
