@@ -31,7 +31,8 @@ sleeping = threading.Event()
 _dask_memory.time = type("Clock", (), {"now": 0, "monotonic": lambda self: self.now, "sleep": lambda self, _: sleeping.wait()})()
 with distributed.Client(processes=False, n_workers=1, threads_per_worker=1, memory_limit=sys.argv[1], host="127.0.0.1",
                         protocol="tcp://", dashboard_address="127.0.0.1:0", scheduler_kwargs={"dashboard": False}) as client:
-    assert rows.head(1).x[0] == 1
+    # A small table, since the cluster frees its copies of a large one while this measures.
+    assert dd.from_pandas(pd.DataFrame({"x": [1.0]}), npartitions=1).head(1).x[0] == 1
     _dask_memory.give_back()  # what the preparations have freed
     freed = fill_and_free()
     busy = megabytes()
