@@ -165,6 +165,14 @@ def test_errors(npartitions, days, message):
         lazy.set_index("t", sort=False).groupby("k").x.rolling("7D").sum().compute()
 
 
+@pytest.mark.parametrize("partition", [3, 4, 5])
+def test_each_task_that_meets_nat_names_it(partition):
+    """Any of them may fail first."""
+    lazy = dd.from_pandas(events(1, [1, 2, 3, None, 5, 6]), npartitions=6).set_index("t", sort=False)
+    with pytest.raises(ValueError, match="index values must not have NaT"):
+        lazy.groupby("k").x.rolling("7D").sum().partitions[partition].compute()
+
+
 @pytest.mark.parametrize("how", [{"window": "0s"}, {"window": "2D", "center": True}])
 def test_pandas_computes_other_windows(how):
     data = events([1, 2] * 6, np.arange(12) // 3).set_index("t")

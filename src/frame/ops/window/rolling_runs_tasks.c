@@ -140,6 +140,14 @@ static dk_status whole_run(const struct runs *of, int32_t i, struct span run, st
 
 /* ---- frame.rolling_runs() ---- */
 
+/* `times` may be NULL. */
+static dk_status check_times(const struct runs *of, const struct column *times, dk_error *err)
+{
+    if (times && view_count_missing(&times->view))
+        return error_set(err, DK_EINVAL, "%s values must not have NaT", of->name);
+    return DK_OK;
+}
+
 /* Appends the windows of some `rows` of `run`, which end with it if there are `times`. */
 static dk_status add_spans(struct runs *of, const struct column *times, struct span run,
                            struct span rows, dk_error *err)
@@ -176,8 +184,10 @@ static dk_status roll_edge_run(struct runs *of, struct span run, dk_error *err)
     of->spans.count = 0;
     if (of->window.is_time)
         DK_TRY(whole_run(of, of->keys.nkeys, run, &column, err));
-    dk_status status =
-        add_spans(of, column, (struct span){0, own.end + count_after(of, run)}, own, err);
+    /* A NaT among the carried rows would look like a step back in time. */
+    dk_status status = check_times(of, column, err);
+    if (status == DK_OK)
+        status = add_spans(of, column, (struct span){0, own.end + count_after(of, run)}, own, err);
     column_unref(column);
     for (int32_t i = 0; status == DK_OK && i < of->nvalues; i++) {
         DK_TRY(whole_run(of, of->first_value + i, run, &column, err));
@@ -209,8 +219,7 @@ static dk_status roll_all_runs(struct runs *of, dk_error *err)
     const struct column *times = of->window.is_time ? of->table->columns[of->keys.nkeys] : NULL;
     int64_t nrows = of->table->nrows;
     struct span inner = {of->carry ? end_of_run(of, 0) : 0, nrows};
-    if (times && view_count_missing(&times->view))
-        return error_set(err, DK_EINVAL, "%s values must not have NaT", of->name);
+    DK_TRY(check_times(of, times, err));
     if (of->carry)
         DK_TRY(roll_edge_run(of, (struct span){0, inner.begin}, err));
     if (of->after && inner.begin < nrows) {
