@@ -7,9 +7,11 @@ import atexit
 import contextlib
 import contextvars
 import ctypes
+import math
 import signal
 import sys
 import threading
+import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -43,6 +45,20 @@ def wait_for_clean_up(running: threading.Lock) -> None:
 def has_handlers() -> bool:
     """Whether the program handles signals besides Ctrl-C, such as those of timers."""
     return any(map(callable, map(_signal.getsignal, OTHERS)))
+
+
+def is_acquired(lock: threading.Lock, end: float | None) -> bool:
+    """Waits for the lock until time.monotonic() reaches `end`; None: for ever.
+
+    The main thread waits in steps, since a signal does not wake it if it arrives just before the wait, or in another thread.
+    A Condition or an Event would not do: an exception from a signal handler can leave it broken."""
+    step = HANDLED_WITHIN if is_main_thread() else threading.TIMEOUT_MAX
+    while True:
+        left = math.inf if end is None else max(0, end - time.monotonic())
+        if lock.acquire(timeout=min(left, step)):
+            return True
+        if left <= step:
+            return False
 
 
 def watched(called: Callable[[], int], cancel: ctypes.c_int) -> int:

@@ -1,6 +1,9 @@
 """Calls of the library that wait for a cluster: with a limit, and so that signals are handled meanwhile."""
 import ctypes
-from concurrent.futures import CancelledError
+import threading
+import time
+from concurrent.futures import CancelledError, Future
+from typing import Any
 
 from . import _exceptions, _interrupts, _signals
 from .. import _abi
@@ -50,6 +53,15 @@ def awaited(function, *arguments):
         return function(*arguments, ctypes.byref(error))
 
     check(_signals.aside(called, ctypes.c_int(0), lambda: False) if _signals.is_main_thread() else called(), error)
+
+
+def result_of(future: Future[Any], timeout: float | None = None) -> Any:
+    """As future.result(), but no signal is left unhandled meanwhile."""
+    if not future.done():
+        (is_done := threading.Lock()).acquire()
+        future.add_done_callback(lambda _: is_done.release())
+        _signals.is_acquired(is_done, None if timeout is None else time.monotonic() + timeout)
+    return future.result(0)
 
 
 def sent(function, *arguments):

@@ -15,7 +15,7 @@ from typing import Any
 
 from .. import _tasks
 from .._binding import _worker_process
-from .._binding._waiting import seconds
+from .._binding._waiting import result_of, seconds
 from ._client.opened import client_for
 
 
@@ -138,7 +138,7 @@ class ActorFuture:
         -------
         object
         """
-        return self._future.result(seconds(timeout))
+        return result_of(self._future, seconds(timeout))
 
     def done(self) -> bool:
         """Whether the method has returned or failed.

@@ -3,13 +3,27 @@ import asyncio
 import concurrent.futures
 import operator
 import pickle
+import signal
 import subprocess
 import sys
 import threading
+import time
 
 import pytest
 
-from cdask.distributed import CancelledError, Client, Event, Future, Queue, Variable, futures_of, get_worker, worker_client
+from cdask.distributed import (
+    CancelledError,
+    Client,
+    Event,
+    Future,
+    Queue,
+    Variable,
+    as_completed,
+    futures_of,
+    get_worker,
+    wait,
+    worker_client,
+)
 from cdask.distributed._client.gathering import gathered
 
 
@@ -189,6 +203,34 @@ def test_a_task_gets_an_argument_that_is_released_while_it_is_sent(client):
 
     argument = client.submit(abs, -5, pure=False)
     assert client.submit(operator.add, argument, Releasing(), pure=False).result() == 6 and argument.cancelled()
+
+
+@pytest.mark.parametrize("how", ["wait", "as_completed", "exception", "actor", "sync"])
+def test_a_signal_that_reaches_another_thread_ends_a_wait(client, how):
+    """Like one that arrives just before the wait, it does not wake the main thread."""
+    class Waiting:
+        def wait(self, event):
+            return event.wait()
+
+    event = Event()
+    if how == "actor":
+        pending = (actor := client.submit(Waiting, actor=True, pure=False).result()).wait(event)  # noqa: F841 - it must stay
+    else:
+        pending = client.submit(Event.wait, event, pure=False)
+    waits = {"wait": lambda: wait([pending], 100), "as_completed": lambda: next(as_completed([pending], timeout=100)),
+             "exception": lambda: pending.exception(100), "actor": lambda: pending.result(100),
+             "sync": lambda: client.sync(event.wait, 100)}
+    sender, start = threading.Timer(0.3, signal.raise_signal, [signal.SIGUSR1]), time.monotonic()
+    before = signal.signal(signal.SIGUSR1, signal.default_int_handler)
+    try:
+        with pytest.raises(KeyboardInterrupt):
+            sender.start()
+            waits[how]()
+    finally:
+        sender.join()
+        signal.signal(signal.SIGUSR1, before)
+        event.set()
+    assert time.monotonic() - start < 100
 
 
 def test_a_finalizer_may_release_a_future_while_the_client_holds_its_locks(client):

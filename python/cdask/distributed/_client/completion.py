@@ -1,9 +1,9 @@
 """Collects futures in the order in which they are done, for `wait`, `as_completed` and progress bars."""
 import collections
 import threading
-import time
 
 from ... import _abi
+from ..._binding._signals import is_acquired
 from ..._binding._waiting import waited
 from .gathering import handles_of
 
@@ -12,7 +12,7 @@ class Tally:
     """A queue of futures that are done."""
 
     def __init__(self):
-        self.changed = threading.Condition()
+        self.lock = threading.RLock()
         self.done = collections.deque()
         self.listeners = []  # called once, with the lock held
 
@@ -20,21 +20,22 @@ class Tally:
         future._when_done(self._take)
 
     def _take(self, future):
-        with self.changed:
+        with self.lock:
             self.done.append(future)
-            self.changed.notify_all()
             listeners, self.listeners = self.listeners, []
             for listener in listeners:
                 listener()
 
     def next(self, end):
         """Waits for the next future that is done.   Errors: TimeoutError."""
-        with self.changed:
-            while not self.done:
-                left = None if end is None else end - time.monotonic()
-                if left is not None and left <= 0 or not self.changed.wait(left):
-                    raise TimeoutError("not done in time")
-            return self.done.popleft()
+        while True:
+            with self.lock:
+                if self.done:
+                    return self.done.popleft()
+                (has_changed := threading.Lock()).acquire()
+                self.listeners.insert(0, has_changed.release)  # before that of a closed event loop, which raises
+            if not is_acquired(has_changed, end):
+                raise TimeoutError("not done in time")
 
 
 def until(futures, count, end):

@@ -242,7 +242,7 @@ class as_completed:
             raise StopAsyncIteration
         loop = asyncio.get_running_loop()
         soon = loop.create_future()
-        with self._tally.changed:
+        with self._tally.lock:
             if self._tally.done:
                 soon.set_result(None)
             else:
