@@ -233,6 +233,8 @@ static dk_status hear(dk_client *client, dk_future *futures[2])
     int64_t tokens[2];
     DK_TRY(dk_client_submit(client, "add", &arg, 1, NULL, 0, NULL, &futures[0], NULL));
     dk_client_await_graphs(client);
+    assert_true(dk_futures_retain(futures, 1));
+    dk_futures_release(futures, 1);
     DK_TRY(dk_future_name(futures[0], &name));
     dk_status status = dk_client_future(client, name, &futures[1], NULL);
     dk_value_unref(name);
