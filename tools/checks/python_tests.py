@@ -1,14 +1,16 @@
 """Runs pytest on batches of files, and prints each failure as it happens."""
 from __future__ import annotations
 
+import contextlib
 import itertools
 import json
 import os
 import re
 import subprocess
 import threading
+import time
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -21,6 +23,7 @@ from .outcome import BUILD, PYTHON, RESULTS, Outcome, Part, Skip, files, say
 from .topics import NTURNS, OF_THE_CHECKOUT, WITHOUT_TURNS
 
 TEST_SECONDS = 300  # a test that takes longer hangs: it fails by name, and the others go on
+SILENT_SECONDS = 3 * TEST_SECONDS  # pytest itself hangs if no test begins or ends for so long
 EVENT = "\x1e"  # begins the lines of tests/plugins/events.py
 TESTS_FAILED, NO_TESTS = 1, 5  # exit statuses of pytest
 UNUSED_PLUGINS = "-p", "no:zarr", "-p", "no:typeguard"  # they come with other packages, and take half a second to import
@@ -35,8 +38,8 @@ FOLDERS = {
     "Python face": "python/tests",
 }
 # Files that take long have a process each. Others share one with their neighbours, since starting it costs seconds.
-LONG = {"test_collections", "test_distributed", "test_distributed_parity", "test_docs", "test_memory", "test_process",
-        "test_python_cluster"}
+LONG = {"test_accelerate_random_rules", "test_collections", "test_distributed", "test_distributed_parity", "test_docs",
+        "test_memory", "test_process", "test_python_cluster"}
 NEIGHBOURS = 10
 
 
@@ -103,6 +106,32 @@ def follow(lines: Iterable[str], wait: Callable[[], int]) -> tuple[Outcome, Coun
     return Outcome(counts["passed"], counts["failed"] + is_broken, output, skipped, counts["left out"]), durations
 
 
+@contextlib.contextmanager
+def watchdog(lines: Iterable[str], kill: Callable[[], None]) -> Iterator[Iterator[str]]:
+    """Gives the lines of pytest, and kills it after SILENT_SECONDS without an event. A batch that advances may take any time."""
+    deadline, has_ended = time.monotonic() + SILENT_SECONDS, threading.Event()
+
+    def watched() -> Iterator[str]:
+        nonlocal deadline
+        for line in lines:
+            if line.startswith(EVENT):
+                deadline = time.monotonic() + SILENT_SECONDS
+            yield line
+
+    def watch() -> None:
+        while (now := time.monotonic()) < deadline:
+            if has_ended.wait(deadline - now):
+                return
+        say(f"Killing a pytest that has reported nothing for {SILENT_SECONDS} seconds.")
+        kill()
+
+    threading.Thread(target=watch).start()
+    try:
+        yield watched()
+    finally:
+        has_ended.set()
+
+
 def run_pytest(tests: Sequence[Path], *options: str, setting: Setting = TREE) -> Outcome:
     env, python = {**environment_of_tests(), **setting.env}, setting.python
     words = [str(python), "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "events", "--continue-on-collection-errors",
@@ -111,12 +140,8 @@ def run_pytest(tests: Sequence[Path], *options: str, setting: Setting = TREE) ->
         words, cwd=ROOT, env=env, text=True, errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT)
     assert process.stdout
-    hangs = threading.Timer(3600, process.kill)
-    hangs.start()
-    try:
-        outcome, durations = follow(process.stdout, process.wait)
-    finally:
-        hangs.cancel()
+    with watchdog(process.stdout, process.kill) as lines:
+        outcome, durations = follow(lines, process.wait)
     with open(RESULTS / f"seconds-{setting.name}.txt", "a") as record:
         record.write("".join(f"{seconds:.2f} {test}\n" for test, seconds in durations.items()))
     return outcome

@@ -4,6 +4,7 @@ import os
 import re
 import subprocess
 import sys
+import types
 from collections import Counter
 
 import check
@@ -153,6 +154,25 @@ def test_failure_is_printed_before_the_next_test_ends(tmp_path, monkeypatch):
     with start_pytest(tmp_path, source, "--capture=no") as process:
         monkeypatch.setattr(python_tests, "say", lambda text: print(text, file=process.stdin, flush=True))
         assert python_tests.follow(process.stdout, process.wait)[0][:2] == (1, 1)
+
+
+def test_only_a_silent_pytest_is_killed(tmp_path, monkeypatch):
+    """The clock is the test's. Each event comes just in time, and the last test prints but never ends."""
+    now, limit = 0, 0.01
+    monkeypatch.setattr(python_tests, "SILENT_SECONDS", limit)
+    monkeypatch.setattr(python_tests, "time", types.SimpleNamespace(monotonic=lambda: now))
+    source = "def test_a(): pass\ndef test_b(): pass\ndef test_hangs():\n    while True: print('busy')"
+
+    def timed(lines):
+        nonlocal now
+        for line in lines:
+            yield line
+            if line.startswith(python_tests.EVENT) or "busy" in line:
+                now += 0.9 * limit
+
+    with start_pytest(tmp_path, source, "--capture=no") as process, python_tests.watchdog(process.stdout, process.kill) as lines:
+        outcome, _ = python_tests.follow(timed(lines), process.wait)
+    assert outcome[:2] == (2, 1) and outcome.output.startswith("pytest ended with status -9 at test_made.py::test_hangs")
 
 
 @pytest.mark.parametrize("source", [
