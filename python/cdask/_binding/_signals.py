@@ -47,18 +47,19 @@ def has_handlers() -> bool:
     return any(map(callable, map(_signal.getsignal, OTHERS)))
 
 
-def is_acquired(lock: threading.Lock, end: float | None) -> bool:
-    """Waits for the lock until time.monotonic() reaches `end`; None: for ever.
+def acquire(lock: threading.Lock, end: float | None = None, gives_up: Callable[[], bool] | None = None) -> bool:
+    """Waits for the lock, and returns whether it got it before time.monotonic() reached `end` or the caller `gives_up`.
 
     The main thread waits in steps, since a signal does not wake it if it arrives just before the wait, or in another thread.
     A Condition or an Event would not do: an exception from a signal handler can leave it broken."""
-    step = HANDLED_WITHIN if is_main_thread() else threading.TIMEOUT_MAX
-    while True:
+    step = HANDLED_WITHIN if gives_up or is_main_thread() else threading.TIMEOUT_MAX
+    while not (gives_up and gives_up()):
         left = math.inf if end is None else max(0, end - time.monotonic())
         if lock.acquire(timeout=min(left, step)):
             return True
         if left <= step:
-            return False
+            break
+    return False
 
 
 def watched(called: Callable[[], int], cancel: ctypes.c_int) -> int:
@@ -142,9 +143,7 @@ def aside(called: Callable[[], int], cancel: ctypes.c_int, ends_soon: Callable[[
             running.release()
 
     def wait() -> None:
-        # A signal that arrives just before a thread starts to wait does not wake it up.
-        while not has_ended and not leaves():
-            running.acquire(timeout=HANDLED_WITHIN)
+        acquire(running, gives_up=lambda: has_ended or leaves())
 
     def abandon() -> None:
         _abandoned.append(running)

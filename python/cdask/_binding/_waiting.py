@@ -55,13 +55,28 @@ def awaited(function, *arguments):
     check(_signals.aside(called, ctypes.c_int(0), lambda: False) if _signals.is_main_thread() else called(), error)
 
 
-def result_of(future: Future[Any], timeout: float | None = None) -> Any:
-    """As future.result(), but no signal is left unhandled meanwhile."""
-    if not future.done():
+class Pending:
+    """A future of the standard library, whose result() leaves no signal unhandled while it waits."""
+
+    def __init__(self, future: Future[Any]) -> None:
+        waiters: set[threading.Lock] = set()
+
+        def wake(_: object) -> None:
+            for lock in waiters.copy():
+                lock.release()
+
+        self.future, self.waiters = future, waiters
+        future.add_done_callback(wake)  # once, since a callback cannot be removed when a wait times out
+
+    def result(self, timeout: float | None = None) -> Any:
         (is_done := threading.Lock()).acquire()
-        future.add_done_callback(lambda _: is_done.release())
-        _signals.is_acquired(is_done, None if timeout is None else time.monotonic() + timeout)
-    return future.result(0)
+        try:
+            self.waiters.add(is_done)
+            if not self.future.done():
+                _signals.acquire(is_done, None if timeout is None else time.monotonic() + timeout)
+        finally:
+            self.waiters.discard(is_done)
+        return self.future.result(0)
 
 
 def sent(function, *arguments):

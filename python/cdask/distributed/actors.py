@@ -15,7 +15,7 @@ from typing import Any
 
 from .. import _tasks
 from .._binding import _worker_process
-from .._binding._waiting import result_of, seconds
+from .._binding._waiting import Pending, seconds
 from ._client.opened import client_for
 
 
@@ -124,7 +124,7 @@ class ActorFuture:
     """
 
     def __init__(self, future: concurrent.futures.Future[Any]) -> None:
-        self._future = future
+        self._future, self._pending = future, Pending(future)
 
     def result(self, timeout: Any = None) -> Any:
         """Waits for the method, and returns its result or raises its exception.
@@ -138,7 +138,7 @@ class ActorFuture:
         -------
         object
         """
-        return result_of(self._future, seconds(timeout))
+        return self._pending.result(seconds(timeout))
 
     def done(self) -> bool:
         """Whether the method has returned or failed.

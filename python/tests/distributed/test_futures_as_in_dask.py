@@ -11,6 +11,7 @@ import time
 
 import pytest
 
+from cdask._binding import _interrupts, _signals
 from cdask.distributed import (
     CancelledError,
     Client,
@@ -220,17 +221,47 @@ def test_a_signal_that_reaches_another_thread_ends_a_wait(client, how):
     waits = {"wait": lambda: wait([pending], 100), "as_completed": lambda: next(as_completed([pending], timeout=100)),
              "exception": lambda: pending.exception(100), "actor": lambda: pending.result(100),
              "sync": lambda: client.sync(event.wait, 100)}
-    sender, start = threading.Timer(0.3, signal.raise_signal, [signal.SIGUSR1]), time.monotonic()
+    main, start, has_ended = threading.main_thread().ident, time.monotonic(), threading.Event()
+
+    def send():
+        while not has_ended.wait(0.001):
+            with _interrupts._without_collections():
+                code = sys._current_frames()[main].f_code
+            if code is _signals.acquire.__code__:
+                return signal.raise_signal(signal.SIGUSR1)
+
+    sender = threading.Thread(target=send)
     before = signal.signal(signal.SIGUSR1, signal.default_int_handler)
     try:
         with pytest.raises(KeyboardInterrupt):
             sender.start()
             waits[how]()
     finally:
+        has_ended.set()
         sender.join()
         signal.signal(signal.SIGUSR1, before)
         event.set()
     assert time.monotonic() - start < 100
+
+
+def test_polling_an_actor_leaves_nothing_behind(client):
+    class Waiting:
+        def wait(self, event):
+            return event.wait()
+
+    event, actor = Event(), client.submit(Waiting, actor=True, pure=False).result()
+    pending, callbacks = actor.wait(event), []
+    for _ in range(3):
+        with pytest.raises(concurrent.futures.TimeoutError):
+            pending.result(0)
+        callbacks.append(len(pending._future._done_callbacks))
+    assert len(set(callbacks)) == 1 and not pending._pending.waiters
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        waits = [pool.submit(pending.result, 100) for _ in range(2)]
+        while len(pending._pending.waiters) < 2 and not any(one.done() for one in waits):
+            time.sleep(0.001)
+        event.set()
+        assert [one.result(60) for one in waits] == [True, True]
 
 
 def test_a_finalizer_may_release_a_future_while_the_client_holds_its_locks(client):

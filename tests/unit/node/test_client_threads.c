@@ -300,6 +300,28 @@ static void test_release(void **state)
     close_all(&fixture);
 }
 
+/* Proves that a thread that waits for a future wakes when another thread releases it. */
+static void test_release_wakes_a_waiter(void **state)
+{
+    struct fixture fixture;
+    pthread_t thread;
+    (void)state;
+    open_all(&fixture, 0);
+    for (int i = 0; i < 20; i++) {
+        struct waiter waiter = {.future = submit(&fixture, "add", i)};
+        assert_int_equal(pthread_create(&thread, NULL, wait_for_result, &waiter), 0);
+        /* During a round trip to the scheduler, the thread nearly always falls asleep. */
+        dk_value info;
+        assert_int_equal(dk_client_scheduler_info(fixture.client, &info, NULL), DK_OK);
+        dk_value_unref(info);
+        dk_futures_release(&waiter.future, 1);
+        pthread_join(thread, NULL);
+        assert_int_equal(waiter.status, DK_ECANCELED);
+        dk_future_free(waiter.future);
+    }
+    close_all(&fixture);
+}
+
 /* Proves that who waits when the scheduler goes is told so, with its address, and so is who comes
  * later; nothing hangs. */
 static void test_scheduler_goes(void **state)
@@ -525,13 +547,14 @@ static void test_out_of_memory(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_results), cmocka_unit_test(test_failure),
-        cmocka_unit_test(test_retries), cmocka_unit_test(test_unknown_function),
-        cmocka_unit_test(test_scatter), cmocka_unit_test(test_same_key_again),
-        cmocka_unit_test(test_waiting), cmocka_unit_test(test_no_worker_yet),
-        cmocka_unit_test(test_release), cmocka_unit_test(test_scheduler_goes),
-        cmocka_unit_test(test_opening), cmocka_unit_test(test_threads),
-        cmocka_unit_test(test_get),     cmocka_unit_test(test_out_of_memory),
+        cmocka_unit_test(test_results),        cmocka_unit_test(test_failure),
+        cmocka_unit_test(test_retries),        cmocka_unit_test(test_unknown_function),
+        cmocka_unit_test(test_scatter),        cmocka_unit_test(test_same_key_again),
+        cmocka_unit_test(test_waiting),        cmocka_unit_test(test_no_worker_yet),
+        cmocka_unit_test(test_release),        cmocka_unit_test(test_release_wakes_a_waiter),
+        cmocka_unit_test(test_scheduler_goes), cmocka_unit_test(test_opening),
+        cmocka_unit_test(test_threads),        cmocka_unit_test(test_get),
+        cmocka_unit_test(test_out_of_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

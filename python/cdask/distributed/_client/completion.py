@@ -3,7 +3,7 @@ import collections
 import threading
 
 from ... import _abi
-from ..._binding._signals import is_acquired
+from ..._binding._signals import acquire
 from ..._binding._waiting import waited
 from .gathering import handles_of
 
@@ -34,7 +34,7 @@ class Tally:
                     return self.done.popleft()
                 (has_changed := threading.Lock()).acquire()
                 self.listeners.insert(0, has_changed.release)  # before that of a closed event loop, which raises
-            if not is_acquired(has_changed, end):
+            if not acquire(has_changed, end):
                 raise TimeoutError("not done in time")
 
 

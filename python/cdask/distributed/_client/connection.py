@@ -19,7 +19,7 @@ import time
 from ... import _abi, _context, _tasks
 from ..._binding._errors import call
 from ..._binding._ignored import warn_of_unused
-from ..._binding._waiting import result_of, seconds, waited, waited_with
+from ..._binding._waiting import Pending, seconds, waited, waited_with
 from ..._conversion import _values
 from ..._on_dask._dask_recovery import register_by_own_client
 from ..._support._clients import by_handle, current_client, open_clients
@@ -282,7 +282,7 @@ class Connection:
             return run()
         thread = concurrent.futures.ThreadPoolExecutor(1)  # the caller's may have a loop already, as in notebooks
         try:
-            return result_of(thread.submit(contextvars.copy_context().run, asyncio.run, run()))
+            return Pending(thread.submit(contextvars.copy_context().run, asyncio.run, run())).result()
         finally:
             thread.shutdown(wait=False)
 

@@ -74,7 +74,8 @@ def gathered(client, futures, timeout=None, direct=None):
             future._wait(timeout)
     while True:
         with Retained(futures) as handles:
-            if not (len(futures) > 1 and timeout is None and (failed := _first_failure(client, futures, handles))):
+            failed = _first_failure(client, futures, handles) if len(futures) > 1 and timeout is None else None
+            if failed is None:
                 return _fetched(client, futures, handles, timeout, direct)
         failed._result()  # raises, unless it was retried meanwhile
 
