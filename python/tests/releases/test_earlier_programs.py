@@ -1,6 +1,8 @@
 """Programs of earlier releases keep their results. tests/upgrade looks for more such cases, with a second build."""
+import copyreg
+import io
 import pickle
-import pickletools
+import types
 from decimal import Decimal
 
 import numpy as np
@@ -106,15 +108,28 @@ class BadRow(Exception):
         super().__init__(f"{row}: {why}")
 
 
-def test_exceptions_name_modules_that_every_client_has(tmp_path):
+@pytest.mark.parametrize("has_tblib", [False, True])
+def test_exceptions_name_modules_that_every_client_has(tmp_path, monkeypatch, has_tblib):
+    """Once Dask has set up tblib, a pickle also has the names of its frames' modules, which are not imported."""
+    modules = set()
+
+    class Recording(pickle.Unpickler):
+        def find_class(self, module, name):
+            modules.add(module)
+            return super().find_class(module, name)
+
     (tmp_path / "a.csv").touch()
     with pytest.raises(pd.errors.EmptyDataError) as empty:
         dd.read_csv(tmp_path / "a.csv")
+    if has_tblib:
+        tblib = pytest.importorskip("tblib.pickling_support")
+        monkeypatch.setitem(copyreg.dispatch_table, empty.type, tblib.pickle_exception)
+        monkeypatch.setitem(copyreg.dispatch_table, types.TracebackType, tblib.pickle_traceback)
     linked = KeyError()
     linked.__cause__ = empty.value
-    pickles = [*map(portable, [BadRow(1, "a"), empty.value, linked]), pickle.dumps(Frames(empty.tb))]
-    modules = {one for data in pickles for _, one, _ in pickletools.genops(data) if str(one).startswith("cdask.")}
-    assert modules == {"cdask._pickled_exceptions", "cdask._file_errors"}
+    for data in *map(portable, [BadRow(1, "a"), empty.value, linked]), pickle.dumps(Frames(empty.tb)):
+        Recording(io.BytesIO(data)).load()
+    assert {module for module in modules if module.startswith("cdask.")} == {"cdask._pickled_exceptions", "cdask._file_errors"}
 
 
 def test_workers_of_another_release_are_named():
