@@ -10,11 +10,13 @@ from typing import Any
 
 import dask
 import numpy as np
+import pandas as pd
 
 from .._computing._collections import compute, persist
 from .._dask_tasks._dask_api import Alias, DataNode
 from .._on_dask._dask_protocol import planned_together
 from .._on_dask._dask_recovery import register_by_dask_client
+from .._support._pandas_versions import IS_PANDAS_2
 from ..dataframe._operations.interchange._dask_collections import blocks_of
 from ._declined import reason_of
 from ._discards import Discards
@@ -26,6 +28,8 @@ from ._schedulers import Place
 from ._translator import Doubt, Native, class_of, inputs_first
 
 Leaves = list[tuple[Any, Native]]
+# Hashing more would slow the programs that never align, and takes so long that Dask's own tasks meet in it too.
+PREPARED_LABELS_MAX = 100_000
 SHUFFLES = ("_shuffle.TaskShuffle", "_shuffle.DiskShuffle", "_shuffle.P2PShuffle", "_merge.HashJoinP2P")
 
 
@@ -136,6 +140,14 @@ class Handover:
         if not self.true_doubts:
             self.values = {node._name: finished(value, *native.shape)
                            for (node, native), value in zip(wanted, found[len(doubts):], strict=False)}
+
+    def prepare_for_sharing(self, node: Any) -> None:
+        """While one thread builds the hash table of an index, pandas 2 tells the others that its labels repeat (its issue 21150).
+        The tasks that use a finished value all start at once, so the table is built before them."""
+        index = getattr(self.values.get(node._name), "index", None)
+        if IS_PANDAS_2 and isinstance(index, pd.Index) and len(index) <= PREPARED_LABELS_MAX:
+            with contextlib.suppress(TypeError):  # labels that cannot be hashed
+                _ = index.is_unique
 
     def add_native_tasks(self, leaves: Leaves) -> None:
         with planned_together([native.lazy for _, native in leaves]):

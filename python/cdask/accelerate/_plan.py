@@ -182,6 +182,9 @@ class Plan:
         is_streamed = not self.handover.names and any(node.npartitions >= PARTITIONS_MIN for node, _ in leaves)
         if is_streamed and self.place.client is None:
             self.entry.timers.enter_context(warm_memory())
+        for node, _ in leaves:
+            if sum(one.npartitions for one in self.translator.consumers[node._name] if one is not None) > 1:
+                self.handover.prepare_for_sharing(node)
         tasks = dict(self.handover.tasks)
         for node in inputs_first(roots, lambda node: node._name in natives):
             tasks.update({} if node._name in natives else node._layer())

@@ -1,5 +1,6 @@
 """Accelerated results have the row numbers and dtypes that Dask's partitions cause, and their futures behave as Dask's."""
 import gc
+import threading
 
 import pytest
 
@@ -8,6 +9,7 @@ dd = pytest.importorskip("dask.dataframe")
 distributed = pytest.importorskip("distributed")
 
 from accelerated import SOURCES, accelerated, assert_same, computed, write_sources  # noqa: E402
+from versions import PANDAS  # noqa: E402
 
 
 @pytest.fixture(scope="module")
@@ -245,3 +247,23 @@ def test_two_plans_join_the_same_rows_on_three_workers(folder):
         *found, expected = (one.compute().sort_values("id", ignore_index=True) for one in (alone, together, lazy))
     for rows in found:
         assert_same(rows, expected)
+
+
+TOGETHER = threading.Barrier(3)
+
+
+def aligned(part, sums):
+    is_hashed = "is_unique" in getattr(sums.index, "_cache", ())
+    TOGETHER.wait(60)
+    assert is_hashed or PANDAS >= (3, 0)
+    return sums.reindex(part.k)
+
+
+def test_tasks_may_align_with_a_native_result_at_the_same_time(folder):
+    """With pandas 2, an index seems to have duplicates while another thread hashes it."""
+    df = built("df", folder)
+    assert df.npartitions == TOGETHER.parties
+    lazy = df.map_partitions(aligned, df.groupby("k").y.sum(), meta=("y", float), align_dataframes=False)
+    with accelerated() as entries:
+        assert len(lazy.compute(scheduler="threads", num_workers=3)) == 120
+    assert entries[-1].native

@@ -7,6 +7,7 @@ import contextlib
 import functools
 import os
 import random
+import threading
 
 import numpy as np
 import pandas as pd
@@ -22,6 +23,7 @@ from accelerate_reach import MODULES, Fallback, recorded, targets_of  # noqa: E4
 from accelerated import assert_same  # noqa: E402
 from dask.dataframe.dask_expr._shuffle import divisions_lru  # noqa: E402
 from tree import IS_INSTALLED  # noqa: E402
+from versions import PANDAS  # noqa: E402
 
 from cdask import accelerate  # noqa: E402
 
@@ -147,6 +149,19 @@ def expected_of(module, kind):
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
     return indexes.write_indexed_sources(tmp_path_factory.mktemp("sources"))
+
+
+@pytest.fixture(autouse=True)
+def index_without_race(monkeypatch):
+    """With pandas 2, Dask's own tasks can find duplicates in an index that they share, about once in 150 runs."""
+    lock, original = threading.RLock(), vars(pd.Index)["is_unique"]
+
+    def is_unique(index):
+        with lock:
+            return original.__get__(index, type(index))
+
+    if PANDAS < (3, 0):
+        monkeypatch.setattr(pd.Index, "is_unique", property(is_unique))
 
 
 @pytest.mark.always
